@@ -4,7 +4,7 @@ import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { inWorld } from '../support/world.ts';
-import { isFormed, type Node, type NodeOptions, startNode } from './cluster.ts';
+import { isFormed, leaderOf, type Node, type NodeOptions, startCluster, startNode } from './cluster.ts';
 
 const IN_MEMORY: NodeOptions = { bootstrap: ['sim://n0'] };
 
@@ -76,6 +76,39 @@ it('a voter in memory that closes keeps the group working until a restarted vote
       await leader.group.execute({ put: 'y', value: 1 });
     }),
   ));
+
+describe('a voter of a group in memory', () => {
+  async function restingGroup(world: World, role: string): Promise<[leaving: Node, stay: Node[]]> {
+    const nodes = await startCluster(world, 3);
+    await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+    await world.sleep(20_000 * world.runtime.random());
+    const leaving = nodes.find((node) => (node === leaderOf(nodes)) === (role === 'leader')) as Node;
+    return [leaving, nodes.filter((node) => node !== leaving)];
+  }
+
+  it.each(['follower', 'leader'])('is removed within a few round trips if it closes as the %s', (role) =>
+    eachSeed({ count: 5, long: 200 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const [leaving, stay] = await restingGroup(world, role);
+        expect(await closingMs(world, leaving)).toBeLessThan(50);
+        expect(leaderOf(stay)?.group.stats.voters).toHaveLength(2);
+      }),
+    ),
+  );
+
+  it('is not removed before a voter that has just become unreachable', () =>
+    eachSeed({ count: 5, long: 200 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const [leaving, stay] = await restingGroup(world, 'follower');
+        const leader = leaderOf(stay) as Node;
+        await Promise.all(stay.map(({ group }) => group.execute({ put: 'x', value: 1 })));
+        world.faults.isolate((stay.find((node) => node !== leader) as Node).host);
+        await leaving.close();
+        expect(leader.group.stats.voters).toEqual([leader.group.stats.member]);
+        await leader.group.execute({ put: 'x', value: 2 });
+      }),
+    ));
+});
 
 it.each(['follower', 'leader'])(
   'a %s on disk closes at once if the other voter has a higher maxVoters',

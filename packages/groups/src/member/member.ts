@@ -265,7 +265,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   onConfiguration(): void {
-    if (this.works !== undefined) releaseLeavers(this, this.works.replica.status);
     this.changed();
   }
 

@@ -1,5 +1,5 @@
 import type { Runtime } from '@mosaik/primitives';
-import type { FollowerStatus, MemberId } from '@mosaik/raft';
+import type { MemberId } from '@mosaik/raft';
 import type { Replica } from '../driver/replica.ts';
 import type { Peers } from '../member/peers.ts';
 import type { MembershipRules } from './reconfiguration.ts';
@@ -19,8 +19,6 @@ export class LeavingMembers {
   readonly #options: LeavingMembersOptions;
   /** Monotonic time since which the leader knows that a voter wants to leave, in ms. */
   readonly #sinceMs = new Map<MemberId, number>();
-  /** For each leaving voter, the index of the first entry that the leader has sent since it knows that. */
-  readonly #laterIndex = new Map<MemberId, number>();
 
   constructor(options: LeavingMembersOptions) {
     this.#options = options;
@@ -36,23 +34,8 @@ export class LeavingMembers {
     return this.#options.peers.of(id)?.status.isLeaving === true;
   }
 
-  /** Call this when the leadership changes. A new leader has just appended its first entry. */
-  reset(): void {
+  clear(): void {
     this.#sinceMs.clear();
-    this.#laterIndex.clear();
-    const { configuration, lastIndex } = this.#options.replica.status;
-    for (const id of configuration.configuration.voters) this.note(id, lastIndex);
-  }
-
-  /** Records whether a member is a leaving voter. An acknowledgement of `laterIndex` must not be older than this call. */
-  note(id: MemberId, laterIndex: number): void {
-    if (!this.has(id) || this.#options.replica.status.role !== 'leader') return;
-    if (this.#isVoter(id) && !this.#laterIndex.has(id)) this.#laterIndex.set(id, laterIndex);
-  }
-
-  /** Whether a voter can be removed without waiting for a review. */
-  get isRemovalDue(): boolean {
-    return this.#laterIndex.size > 0 && [...this.#laterIndex.keys()].some((id) => this.#isConfirmed(id));
   }
 
   /**
@@ -70,37 +53,26 @@ export class LeavingMembers {
     const sinceMs = this.#sinceMs.get(id) ?? nowMs;
     this.#sinceMs.set(id, sinceMs);
     const sinceTicks = (nowMs - sinceMs) / tickMs;
-    if (sinceTicks > rules.respondedWithinTicks || this.#isConfirmed(id)) return true;
-    // The last message of a voter may have arrived up to a tick earlier.
-    return sinceTicks >= 1 + Math.max(0, ...this.#remaining().map(({ silentTicks }) => silentTicks));
+    return sinceTicks > rules.respondedWithinTicks || sinceTicks >= this.#respondedWithinTicks();
   }
 
   /** A voter that has handed over its vote stays among the `members` as a learner, also after it has closed or restarted. */
   forgetEnded(members: readonly MemberId[]): void {
-    for (const known of [this.#sinceMs, this.#laterIndex])
-      for (const id of known.keys()) if (!members.includes(id) || !this.has(id)) known.delete(id);
+    for (const id of this.#sinceMs.keys())
+      if (!members.includes(id) || !this.has(id)) this.#sinceMs.delete(id);
   }
 
   /**
-   * Whether all remaining voters have acknowledged a later entry, and none of them can restart. A voter on disk may be about to restart in the
-   * same deployment, and the group then needs the leaving one until it is back.
+   * Returns the maximum number of ticks since a remaining voter responded. One tick is added, because the last message may have arrived up
+   * to a tick earlier.
    */
-  #isConfirmed(id: MemberId): boolean {
-    const { replica, peers } = this.#options;
-    const { voters } = replica.status.configuration.configuration;
-    const index = this.#laterIndex.get(id);
-    if (index === undefined || !this.has(id) || !voters.includes(id)) return false;
-    if (!voters.every((voter) => peers.isEphemeral(voter))) return false;
-    return this.#remaining().every(({ match }) => match >= index);
-  }
-
-  /** Returns the other voters that stay. */
-  #remaining(): FollowerStatus[] {
+  #respondedWithinTicks(): number {
     const { self, replica } = this.#options;
-    return replica.status.followers.filter(({ id }) => id !== self && this.#isVoter(id) && !this.has(id));
-  }
-
-  #isVoter(id: MemberId): boolean {
-    return this.#options.replica.status.configuration.configuration.voters.includes(id);
+    const { configuration, followers } = replica.status;
+    const { voters } = configuration.configuration;
+    const silent = followers
+      .filter(({ id }) => id !== self && voters.includes(id) && !this.has(id))
+      .map(({ silentTicks }) => silentTicks);
+    return 1 + Math.max(0, ...silent);
   }
 }

@@ -70,7 +70,7 @@ export class MembershipManager {
   /** Clears the times of absent and leaving members. Only a leader updates them, so call it when the leadership changes. */
   reset(): void {
     this.#absentSinceMs.clear();
-    this.#leavers.reset();
+    this.#leavers.clear();
   }
 
   responded(id: MemberId): void {
@@ -113,20 +113,20 @@ export class MembershipManager {
       this.#earlyMember = undefined;
       this.reported(early, { isFirst: false });
     }
-    const { status } = this.#options.replica;
-    const { configuration, isCommitted } = status.configuration;
-    if (!isCommitted || !status.isEstablished || status.transferee !== undefined) return;
-    // The `close()` of a voter in memory waits for its removal.
-    const removes = this.#leavers.isRemovalDue && !this.#options.isLeaving();
-    if (removes || this.#lacksThirdVoter(configuration)) this.#adjust(configuration);
+    this.#promoteThirdVoter();
   }
 
   /**
-   * Whether a learner could become the third voter. Two voters do not survive a crash, and users expect three members to do so once the third
-   * one has joined. The promotion is in the leader's log before it acknowledges a command that the new member sent after catching up.
+   * Promotes the third voter without waiting for the next review. Two voters do not survive a crash, and users expect three members to do
+   * so once the third one has joined. The promotion is in the leader's log before it acknowledges a
+   * command that the new member sent after catching up.
    */
-  #lacksThirdVoter({ voters, learners }: Configuration): boolean {
-    return voters.length === 2 && learners.some((id) => this.#mayLead(id));
+  #promoteThirdVoter(): void {
+    const { status } = this.#options.replica;
+    const { configuration, isCommitted } = status.configuration;
+    if (configuration.voters.length !== 2 || configuration.learners.length === 0) return;
+    if (!isCommitted || !status.isEstablished || status.transferee !== undefined) return;
+    if (configuration.learners.some((id) => this.#mayLead(id))) this.#adjust(configuration);
   }
 
   /** Handles the status of a member. One that has connected again gets a heartbeat, and a new one is added without waiting for a review. */
@@ -137,7 +137,6 @@ export class MembershipManager {
     const { configuration, isCommitted } = status.configuration;
     if (configuration.voters.includes(id) || configuration.learners.includes(id)) {
       if (isFirst && status.isEstablished) replica.reportReachable(id);
-      this.#leavers.note(id, status.lastIndex + 1);
       return;
     }
     if (!status.isEstablished) {

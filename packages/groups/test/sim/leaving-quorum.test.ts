@@ -1,5 +1,6 @@
 import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
+import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -86,15 +87,41 @@ describe('a voter of a group in memory', () => {
     return [leaving, nodes.filter((node) => node !== leaving)];
   }
 
-  it.each(['follower', 'leader'])('is removed within a few round trips if it closes as the %s', (role) =>
-    eachSeed({ count: 5, long: 200 }, (seed) =>
-      inWorld({ seed }, async (world) => {
-        const [leaving, stay] = await restingGroup(world, role);
-        expect(await closingMs(world, leaving)).toBeLessThan(50);
-        expect(leaderOf(stay)?.group.stats.voters).toHaveLength(2);
-      }),
-    ),
+  it.each(['follower', 'leader'])(
+    'helps to demote a voter that is killed just after it closes as the %s',
+    (role) =>
+      eachSeed({ count: 3, long: 100 }, (seed) =>
+        inWorld({ seed }, async (world) => {
+          const [leaving, stay] = await restingGroup(world, role);
+          const closed = leaving.close();
+          await world.sleep(50);
+          const survivor = stay.find(({ group }) => group.stats.role === 'leader') as Node;
+          (stay.find((node) => node !== survivor) as Node).host.crash({ mode: 'kill' });
+          await closed;
+          expect(survivor.group.stats.voters).toEqual([survivor.group.stats.member]);
+          await survivor.group.execute({ put: 'x', value: 1 });
+        }),
+      ),
   );
+
+  it('keeps the state if all three close and join again in turn, without waiting for it', () =>
+    eachSeed({ count: 3, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const [first, others] = await restingGroup(world, 'leader');
+        await first.group.execute({ put: 'x', value: 1 });
+        let last = first.group;
+        for (const { group, groups } of [first, ...others]) {
+          await group.close();
+          last = await groups.join({
+            key: 'sim',
+            machine: keyValue<number>(),
+            consensus: { compareStateEvery: 64 },
+          });
+        }
+        const { result } = await last.query({ get: 'x' }, 'strong');
+        expect(result.entries[0]?.value).toBe(1);
+      }),
+    ));
 
   it('is not removed before a voter that has just become unreachable', () =>
     eachSeed({ count: 5, long: 200 }, (seed) =>

@@ -1,4 +1,4 @@
-/** A node that opens many things, each when the previous one works: `member.ts FOLDER INDEX BOOTSTRAP`. */
+/** A node that opens or closes many things, one after the other: `member.ts FOLDER INDEX BOOTSTRAP`. */
 import { join } from 'node:path';
 import { fn, map, Network, stream } from 'mosaik';
 import { sqlite } from 'mosaik/sqlite';
@@ -12,6 +12,8 @@ const node = await Network.create('bench', {
   secretKey: `node ${index}`,
   bootstrap: isFirst ? [] : [bootstrap],
 });
+
+const inMemory: AsyncDisposable[] = [];
 
 watchPauses();
 
@@ -36,4 +38,12 @@ reportReady(node.local.addresses.value[0] ?? '', {
     const opened = await node.collections.open(map(name), { storage, consensus: { founders: 3 } });
     await opened.set(index, true);
   }),
+  openInMemory: inOrder(async (name) => {
+    const opened = await node.collections.open(map(name), { consensus: { founders: 3 } });
+    await opened.set(index, true);
+    inMemory.push(opened);
+  }),
+  async close() {
+    if (isFirst) for (const opened of inMemory) await opened[Symbol.asyncDispose]();
+  },
 });

@@ -9,6 +9,8 @@ const MEMBER = new URL('./member.ts', import.meta.url);
 interface Load {
   /** The request of `member.ts`. */
   readonly what: string;
+  /** A request that precedes it, and is not measured. */
+  readonly preparation?: string;
   readonly count: number;
   readonly nodes: number;
   /** Whether earlier processes have run the load with the same files. */
@@ -20,12 +22,13 @@ const loads: Readonly<Record<string, Load>> = {
   'in-order/functions-1000': { what: 'functions', count: 1_000, nodes: 2 },
   'in-order/maps-50': { what: 'maps', count: 50, nodes: 3 },
   'in-order/maps-50-restart': { what: 'maps', count: 50, nodes: 3, isRestart: true },
+  'in-order/close-maps-50': { what: 'close', preparation: 'openInMemory', count: 50, nodes: 3 },
 };
 
 export const inOrderSuite: Suite = {
   name: 'in-order',
   about:
-    'the time for a program that opens streams, functions or maps, and uses each before it opens the next',
+    'the time for a program that opens and uses streams, functions or maps one after the other, or closes maps in memory',
   results: Object.keys(loads),
   extras: Object.keys(loads),
   async run(context) {
@@ -47,7 +50,7 @@ async function measure(context: SuiteContext, name: string, load: Load): Promise
 }
 
 /** Returns the time from when all nodes know each other until all have finished, in ms. */
-async function runOnce(folder: string, { what, count, nodes }: Load): Promise<number> {
+async function runOnce(folder: string, { what, preparation, count, nodes }: Load): Promise<number> {
   await using started = new AsyncDisposableStack();
   const members: Child[] = [];
   while (members.length < nodes)
@@ -55,6 +58,8 @@ async function runOnce(folder: string, { what, count, nodes }: Load): Promise<nu
       started.use(await startChild(MEMBER, [folder, `${members.length}`, members[0]?.ready ?? ''])),
     );
   await Promise.all(members.map((member) => member.request('meet', nodes - 1)));
+  if (preparation !== undefined)
+    await Promise.all(members.map((member) => member.request(preparation, count)));
   const startedAt = performance.now();
   await Promise.all(members.map((member) => member.request(what, count)));
   return performance.now() - startedAt;

@@ -4,16 +4,27 @@ import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
 
-it.for([1, 3])(
-  '%d writers in memory that close wait for a newcomer that has no bond with them yet',
-  (count) =>
+it.for(
+  [1, 3].flatMap((count) =>
+    ['is new', 'has reopened the map', 'has restarted'].map((past) => ({ count, past })),
+  ),
+)(
+  '$count writers in memory that close wait for a node that $past and has no bond with them yet',
+  ({ count, past }) =>
     inWorld({ seed: 1, network: { latencyMs: 40 } }, async (world) => {
       const old: Node[] = [];
       for (let index = 0; index < count; index++) old.push(await startNode(world, `old${index}`));
       const options = { consensus: { founders: count } };
       const maps = await Promise.all(old.map(({ collections }) => collections.open(Scores, options)));
       await maps[0]?.set('ada', 1);
-      const next = await startNode(world, 'next');
+      const startNext = (): Promise<Node> => startNode(world, 'next', undefined, 'a lasting key');
+      let next = await startNext();
+      if (past !== 'is new') await (await next.collections.open(Scores, options)).close();
+      if (past === 'has restarted') {
+        for (const part of [next.collections, next.groups, next.discovery, next.transport])
+          await part.close();
+        next = await startNext();
+      }
       await world.sleep(3_000);
 
       const opening = next.collections.open(Scores, options);

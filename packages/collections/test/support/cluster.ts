@@ -40,11 +40,16 @@ export async function inWorld(options: WorldOptions, test: (world: World) => Pro
 }
 
 /** Starts a node on a host of this name; the first one of a world is the others' address. */
-export async function startNode(world: World, name: string, bootstrap?: readonly string[]): Promise<Node> {
+export async function startNode(
+  world: World,
+  name: string,
+  bootstrap?: readonly string[],
+  secretKey?: string,
+): Promise<Node> {
   const host = world.hosts.find((known) => known.name === name) ?? world.host(name);
   const others = world.hosts.filter((other) => other !== host).map((other) => `sim://${other.name}`);
   exposeToGuard(host.runtime);
-  const transport = host.transport();
+  const transport = host.transport(secretKey === undefined ? {} : { secretKey });
   const discovery = await createDiscovery({ transport, bootstrap: bootstrap ?? others, isNewNetwork: true });
   const groups = (isPausing ? createPausingGroups : createGroups)({ transport, discovery });
   return {

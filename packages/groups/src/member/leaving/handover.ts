@@ -31,8 +31,9 @@ export function awaitsNewcomer(member: MemberContext): boolean {
   const { id, options, peers } = member;
   const isJoining = (info: PeerInfo): boolean => {
     const bond = peers.get(info.peer)?.bond;
-    if (bond === undefined) return !peers.hasMet(info.peer) && member.admission.mayBond(info);
-    return bond.isSigned && !bond.isWriter && options.mayHaveWriterTicket(info);
+    if (bond !== undefined) return bond.isSigned && !bond.isWriter && options.mayHaveWriterTicket(info);
+    // The entry of a former member may be outdated. If it no longer lists the state, that node is joining again.
+    return !(peers.hasMet(info.peer) && info.holds(id)) && member.admission.mayBond(info);
   };
   return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
 }

@@ -334,7 +334,7 @@ class GroupsNode implements Groups {
       advertised[Symbol.dispose]();
     };
     // The other members would dial this node for as long as it advertises the group.
-    member.afterEnd = withdraw;
+    member.afterFailure = withdraw;
     const handle = new GroupHandle<Command, Result, Query, Answer>({
       member,
       durability: storage.durability,

@@ -4,11 +4,7 @@ import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
 
-it.for(
-  [1, 3].flatMap((count) =>
-    ['is new', 'has reopened the map', 'has restarted'].map((past) => ({ count, past })),
-  ),
-)(
+it.for([1, 3].flatMap((count) => ['is new', 'has restarted'].map((past) => ({ count, past }))))(
   '$count writers in memory that close wait for a node that $past and has no bond with them yet',
   ({ count, past }) =>
     inWorld({ seed: 1, network: { latencyMs: 40 } }, async (world) => {
@@ -19,8 +15,8 @@ it.for(
       await maps[0]?.set('ada', 1);
       const startNext = (): Promise<Node> => startNode(world, 'next', undefined, 'a lasting key');
       let next = await startNext();
-      if (past !== 'is new') await (await next.collections.open(Scores, options)).close();
       if (past === 'has restarted') {
+        await next.collections.open(Scores, options);
         for (const part of [next.collections, next.groups, next.discovery, next.transport])
           await part.close();
         next = await startNext();

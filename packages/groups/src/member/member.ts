@@ -60,8 +60,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   readonly quiescence: Quiescence;
   readonly applyObserver: ApplyObserver<unknown>;
   failure: Error | undefined;
-  /** Called when this member has left or failed, together with the end of its claim. An offer without the claim would look like a newcomer. */
-  afterEnd: (() => void) | undefined;
+  /** Called when this member has stopped for good because of an error. */
+  afterFailure: (() => void) | undefined;
   #ticks = 0;
   #maintenanceRuns = 0;
   #needsReview = true;
@@ -309,7 +309,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.standing.value = 'failed';
     this.bonds?.leave('the member has failed');
     this.lineages.release();
-    this.afterEnd?.();
+    this.afterFailure?.();
     this.changed();
   }
 
@@ -334,7 +334,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');
     this.lineages.release();
-    this.afterEnd?.();
     await closeUnlessStalled(this, this.replacement);
     this.changed();
   }
@@ -363,7 +362,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
 
   #reported(bond: Bond): void {
     try {
-      const { before, now } = this.peers.reported(bond, this.runtime.now());
+      const info = this.options.discovery.catalog.get(bond.peer);
+      const { before, now } = this.peers.reported(bond, this.runtime.now(), info);
       this.#acknowledgements.reported(now);
       this.lineages.requireKept(this.current, now);
       // The node now runs another member, and the former one does not return.

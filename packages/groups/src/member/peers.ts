@@ -1,3 +1,4 @@
+import type { PeerInfo } from '@mosaik/discovery';
 import { DecodeError, type PeerId, setNewest } from '@mosaik/primitives';
 import type { Configuration, MemberId } from '@mosaik/raft';
 import { isMemoryIncarnation } from '@mosaik/raft-log/incarnation';
@@ -19,10 +20,12 @@ export interface BondedPeer {
   readonly cutOffSinceMs: number | undefined;
   /** Monotonic time since which earlier members of this node, whose logs were lost, are unreachable, in ms. */
   readonly predecessorGoneAtMs: number;
+  /** The first process that the catalog listed for its node during this bond. A departure or restart can overtake the last status. */
+  readonly process: PeerInfo['process'] | undefined;
 }
 
 /** A peer whose bond has ended. */
-interface GonePeer {
+interface GonePeer extends Pick<BondedPeer, 'process'> {
   /** Monotonic time at which the bond ended, or at which discovery suspected the peer before that, in ms. */
   readonly atMs: number;
   /** The last status it sent. */
@@ -76,7 +79,11 @@ export class Peers {
    * @throws {DecodeError} when the status is malformed, or a member that may only read claims to be a member of another node.
    * @throws {DuplicateMemberError} when the peer has the same member id, because it runs with a copy of this member's log.
    */
-  reported(bond: Bond, nowMs: number): { readonly before: BondedPeer | undefined; readonly now: BondedPeer } {
+  reported(
+    bond: Bond,
+    nowMs: number,
+    info?: Pick<PeerInfo, 'process'>,
+  ): { readonly before: BondedPeer | undefined; readonly now: BondedPeer } {
     const status = statusOf(bond);
     if (status.member === this.self?.member) throw new DuplicateMemberError(bond.peer);
     const before = this.#byPeer.get(bond.peer);
@@ -87,7 +94,8 @@ export class Peers {
       ? before.predecessorGoneAtMs
       : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
     const bondedAtMs = isSame ? before.bondedAtMs : nowMs;
-    const now = { bond, status, bondedAtMs, cutOffSinceMs, predecessorGoneAtMs };
+    const process = (before?.bond === bond ? before.process : undefined) ?? info?.process;
+    const now = { bond, status, bondedAtMs, cutOffSinceMs, predecessorGoneAtMs, process };
     this.#byPeer.set(bond.peer, now);
     this.#remember(status.member, bond.peer);
     this.#gone.delete(bond.peer);
@@ -116,7 +124,7 @@ export class Peers {
     setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
     const atMs = bond.suspectedAtMs ?? nowMs;
     const isLost = kind === 'lost' || (kind === 'refused' && RECONNECTING.includes(code));
-    setNewest(this.#gone, bond.peer, { atMs, status, isLost }, GONE_MAX);
+    setNewest(this.#gone, bond.peer, { atMs, status, isLost, process: known.process }, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
   }
 
@@ -165,6 +173,11 @@ export class Peers {
   /** Whether there is or was a bond with a peer. */
   hasMet(peer: PeerId): boolean {
     return this.#byPeer.has(peer) || this.#gone.has(peer);
+  }
+
+  /** Whether a peer runs another process than during its last bond, which has ended. */
+  hasRestarted({ peer, process }: Pick<PeerInfo, 'peer' | 'process'>): boolean {
+    return (this.#gone.get(peer)?.process ?? process) !== process;
   }
 
   get(peer: PeerId): BondedPeer | undefined {

@@ -47,3 +47,16 @@ it('a member whose node has a new key stays connected while thousands of others 
   peers.reported(bondWith(peerAt(2_000), 2_000), 5_001);
   expect(peers.goneAtMs(memberAt(0), 6_000)).toBe(5_000);
 });
+
+it.for([undefined, { process: 2 }])(
+  'detects a restart although the catalog had %o at the last status',
+  (info) => {
+    const peers = new Peers();
+    const bond = bondWith(peerAt(1), 1);
+    peers.reported(bond, 0, { process: 1 });
+    peers.reported(bond, 1, info);
+    peers.ended(bond, { kind: 'left', code: 0 }, 2);
+    expect(peers.hasRestarted({ peer: bond.peer, process: 1 })).toBe(false);
+    expect(peers.hasRestarted({ peer: bond.peer, process: 2 })).toBe(true);
+  },
+);

@@ -32,8 +32,9 @@ export function awaitsNewcomer(member: MemberContext): boolean {
   const isJoining = (info: PeerInfo): boolean => {
     const bond = peers.get(info.peer)?.bond;
     if (bond !== undefined) return bond.isSigned && !bond.isWriter && options.mayHaveWriterTicket(info);
-    // The entry of a former member may be outdated. If it no longer lists the state, that node is joining again.
-    return !(peers.hasMet(info.peer) && info.holds(id)) && member.admission.mayBond(info);
+    // A process that has left may still be listed with the group.
+    const isNew = !peers.hasMet(info.peer) || (peers.hasRestarted(info) && !info.observes(id));
+    return isNew && member.admission.mayBond(info);
   };
   return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
 }

@@ -32,7 +32,7 @@ export function awaitsNewcomer(member: MemberContext): boolean {
   const isJoining = (info: PeerInfo): boolean => {
     const bond = peers.get(info.peer)?.bond;
     if (bond !== undefined) return bond.isSigned && !bond.isWriter && options.mayHaveWriterTicket(info);
-    // A process that has left may still be listed with the group.
+    // A process that has left may still be listed with the group. A restarted observer cannot take over, and may restart again and again.
     const isNew = !peers.hasMet(info.peer) || (peers.hasRestarted(info) && !info.observes(id));
     return isNew && member.admission.mayBond(info);
   };

@@ -188,6 +188,9 @@ export const UNUSED: readonly UnusedCode[] = [
       ...['dial', 'dialProtocol', 'isDialable', 'getDialQueue', 'getPeers', 'getPublicKey', 'hangUp'],
       ...['listen', 'unlisten', 'use', 'unuse', 'register', 'unregister'],
     ],
+    // No service discovers or routes peers.
+    pattern:
+      /^( +)(components\.events\.addEventListener\('peer:update'|\(init\.peerDiscovery |if \(service\[\w+Symbol\]|#onDiscoveryPeer\().*?^\1\}(\);)?/gms,
     onlyInBrowsers: true,
     reason: 'mosaik uses its own connections',
   },

@@ -14,6 +14,8 @@ import { safeCall } from '../safe-callback.ts';
 export interface CountedPeers {
   /** Returns the peers, such as one for each live subscription, with the current catalog information. */
   readonly peers: () => Iterable<PeerInfo>;
+  /** Returns an upper bound for the number of peers. A wait for thousands of them would otherwise count them after each arrival. */
+  readonly maxCount?: () => number;
   /** Changes when a peer is added or removed, or when its catalog entry changes. Closed with the subject of the condition. */
   readonly changes: WatchSource<unknown>;
   /** Message of the error with which pending waits reject when `changes` is closed. */
@@ -47,7 +49,7 @@ export function peerCondition(counted: CountedPeers, role: string, wanted: Wante
     peerCondition(counted, role, { ...wanted, ...change });
   const condition = watchCondition({
     watch: counted.changes,
-    check: () => countOf(counted, wanted) >= wanted.minimum,
+    check: () => hasEnough(counted, wanted),
     description: describe(role, wanted),
     closed: counted.closed,
   });
@@ -59,7 +61,8 @@ export function peerCondition(counted: CountedPeers, role: string, wanted: Wante
   });
 }
 
-function countOf(counted: CountedPeers, { minimum, tags, predicates }: WantedPeers): number {
+function hasEnough(counted: CountedPeers, { minimum, tags, predicates }: WantedPeers): boolean {
+  if (counted.maxCount !== undefined && counted.maxCount() < minimum) return false;
   let count = 0;
   const { scope } = counted;
   const satisfies = (peer: PeerInfo): boolean =>
@@ -71,7 +74,7 @@ function countOf(counted: CountedPeers, { minimum, tags, predicates }: WantedPee
     if (count >= minimum) break;
     if (tags.every((tag) => peer.hasTag(tag)) && satisfies(peer)) count++;
   }
-  return count;
+  return count >= minimum;
 }
 
 function describe(role: string, { minimum, tags, predicates }: WantedPeers): string {

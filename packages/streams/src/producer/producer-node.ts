@@ -309,6 +309,7 @@ export class ProducerNode<In> {
   #subscribers(): Parameters<typeof peerCondition>[0] {
     return {
       peers: () => this.#eachConsumer().map(({ info }) => info),
+      maxCount: () => this.#fanout.channels.size + this.#shares.memberCount,
       changes: this.#changes,
       closed: `the producer of ${this.definition.name} is closed`,
       scope: this.#scope,

@@ -32,6 +32,22 @@ describe('the conditions of a producer', () => {
     });
   });
 
+  it.each([undefined, 'workers'])('examine no consumer while far too few exist (share: %s)', (share) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Items);
+      const examined = vi.fn(() => true);
+      const enough = producer.when().subscribed().where(examined).minimumOf(20).wait();
+      const subscribe = () => consumerNode.streams.consumer(Items, share === undefined ? {} : { share });
+      Array.from({ length: 15 }, subscribe);
+      await producer.when().subscribed().minimumOf(15);
+      expect(examined).not.toHaveBeenCalled();
+      Array.from({ length: 5 }, subscribe);
+      await enough;
+      expect(producer.consumers).toHaveLength(20);
+    }),
+  );
+
   it('reject waits when it is closed', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');

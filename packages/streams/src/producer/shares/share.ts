@@ -80,7 +80,7 @@ export class Share {
   readonly #options: ShareOptions;
   readonly #writer = new BlockWriter();
   /** The members without data. The one that has waited longest comes first. */
-  readonly #idle = new Set<ShareMember>();
+  readonly #idle: ShareMember[] = [];
   /** The members that were sent a check since a member was last removed. If one of them is idle, it has answered and did not fail as well. */
   readonly #checked = new Set<ShareMember>();
   /** Data that no member has, in ascending order. */
@@ -118,9 +118,7 @@ export class Share {
     if (this.#hasBegun) this.#accept(member);
     this.members.add(member);
     // All producers would otherwise have the same order, and those that send together would choose the same member.
-    const later = [...this.#idle].slice(randomInt(this.#options.scope.runtime, this.#idle.size + 1));
-    for (const one of later) this.#idle.delete(one);
-    for (const one of [member, ...later]) this.#idle.add(one);
+    this.#idle.splice(randomInt(this.#options.scope.runtime, this.#idle.length + 1), 0, member);
     void this.#follow(member);
     this.#options.onChange();
     this.#reportAbandoned();
@@ -268,20 +266,24 @@ export class Share {
 
   /** Gives the waiting data to idle members, in equal parts if there is little. */
   #distribute(): void {
-    for (const member of this.#idle) {
+    for (let index = 0; index < this.#idle.length; ) {
       if ((this.#waiting.length === 0 && this.#rejected.first === undefined) || this.#isOver) break;
-      // After a pause, the member is removed. Its loss would count against the data.
-      if (member.link.end !== undefined) continue;
-      const rejected = this.#rejected.for(member);
-      if (rejected.length > 0) this.#rejected.remove(this.#give(member, rejected, member.batch));
-      else if (this.#waiting.length > 0)
-        this.#give(
-          member,
-          this.#waiting,
-          Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size)),
-        );
+      if (this.#serve(this.#idle[index] as ShareMember)) this.#idle.splice(index, 1);
+      else index++;
     }
     this.#reportProgress();
+  }
+
+  /** Sends data or a check to an idle member. Returns false if there is nothing for it. */
+  #serve(member: ShareMember): boolean {
+    // After a pause, the member is removed. Its loss would count against the data.
+    if (member.link.end !== undefined) return false;
+    const rejected = this.#rejected.for(member);
+    const part = Math.ceil(this.#waiting.length / this.#idle.length);
+    if (rejected.length > 0) this.#rejected.remove(this.#give(member, rejected, member.batch));
+    else if (part > 0) this.#give(member, this.#waiting, Math.min(member.batch, part));
+    else return false;
+    return true;
   }
 
   #reportProgress(): void {
@@ -291,7 +293,6 @@ export class Share {
 
   /** Moves up to `count` datums from the start of a list to an idle member, and returns them. */
   #give(member: ShareMember, entries: ShareEntry[], count: number): readonly ShareEntry[] {
-    this.#idle.delete(member);
     if (entries[0]?.isSuspect && !this.#checked.has(member)) {
       // The loss of a member that has already failed would count against the datum. The answer makes the member idle again.
       this.#checked.add(member);
@@ -328,12 +329,12 @@ export class Share {
       this.#rejected.add(rejected, member, [...this.members]);
     }
     member.processed(count);
-    if (member.unread.length === 0 && this.members.has(member)) this.#idle.add(member);
+    if (member.unread.length === 0 && !this.#idle.includes(member)) this.#idle.push(member);
   }
 
   #remove(member: ShareMember): void {
     if (!this.members.delete(member)) return;
-    this.#idle.delete(member);
+    if (this.#idle.includes(member)) this.#idle.splice(this.#idle.indexOf(member), 1);
     this.#checked.clear();
     this.#rejected.dropRejectedBy([...this.members]);
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);

@@ -66,6 +66,11 @@ export class Shares {
     this.#options = options;
   }
 
+  /** Number of members of all shares. */
+  get memberCount(): number {
+    return this.#shares.values().reduce((count, { members }) => count + members.size, 0);
+  }
+
   *members(): Generator<ShareMember, void, void> {
     for (const share of this.#shares.values()) yield* share.members;
   }

@@ -245,8 +245,9 @@ export const UNUSED: readonly UnusedCode[] = [
       ...['openConnection', 'openStream', 'isDialable'],
       ...['getDialQueue', 'closeConnections', 'setMaxConnections'],
     ],
-    // mosaik passes no metrics to libp2p.
-    pattern: /^ {8}this\.metrics\?\.registerMetricGroup\(.*?^ {8}\}\);/gms,
+    // mosaik passes no metrics to libp2p, no lists of addresses to allow or deny, and no limit for each host.
+    pattern:
+      /^ {8}(this\.metrics\?\.registerMetricGroup\(.*?^ {8}\}\);|\/\/ check deny list.*?(?=\/\/ check pending)|if \(isNetworkAddress\(.*?^ {8}\})/gms,
     onlyInBrowsers: true,
     reason: NO_DNSADDR,
   },
@@ -271,6 +272,12 @@ export const UNUSED: readonly UnusedCode[] = [
     names: ['resolve', 'getDNS'],
     onlyInBrowsers: true,
     reason: NO_DNSADDR,
+  },
+  {
+    module: 'libp2p/dist/src/config/connection-gater.browser.js',
+    replacement: 'export const connectionGater = (gater = {}) => gater;',
+    onlyInBrowsers: true,
+    reason: 'only the dial queue of libp2p uses the default rule for addresses',
   },
   {
     module: 'libp2p/dist/src/connection-manager/utils.js',

@@ -196,7 +196,9 @@ class SwimDetector implements Detector {
   }
 
   #mayProbe(peer: PeerId, reason: ProbeReason): boolean {
-    if (!this.isOverloaded || this.#host.neighbours().includes(peer)) return true;
+    if (!this.isOverloaded)
+      return !this.#suspicions.has(peer) || this.#host.neighbours().length > 0 || this.#dials.takeIsolated();
+    if (this.#host.neighbours().includes(peer)) return true;
     const hasProbablyFailed = reason !== 'rumour' || this.#suspicions.isDeclaredDead(peer);
     // A suspected peer has failed a probe already.
     return this.#dials.take({ isUrgent: hasProbablyFailed && !this.#suspicions.has(peer) });

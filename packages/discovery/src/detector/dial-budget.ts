@@ -4,6 +4,8 @@ import { type PeerId, type Runtime, TokenBuckets } from '@mosaik/primitives';
 const DIALS = { burst: 1, perSecond: 0.2 };
 /** Further dials for peers that have probably failed, unless this process stalls itself. */
 const URGENT_DIALS = { burst: 2, perSecond: 1 };
+/** Limit for repeated probes of a node without neighbours. All peers may refuse it, for example after a revocation. */
+const ISOLATED_DIALS = { burst: 32, perSecond: 8 };
 /** Maximum number of urgent dials that refused ones permit. */
 const CREDITS_MAX = 64;
 /** More false alarms than these indicate an overload. */
@@ -21,6 +23,7 @@ export class DialBudget {
   readonly #runtime: Runtime;
   readonly #dials: TokenBuckets<void>;
   readonly #urgentDials: TokenBuckets<void>;
+  readonly #isolatedDials: TokenBuckets<void>;
   readonly #falseAlarms: TokenBuckets<void>;
   readonly #falseAlarmsOfPeers: TokenBuckets<PeerId>;
   #credits = 0;
@@ -31,6 +34,7 @@ export class DialBudget {
     this.#runtime = runtime;
     this.#dials = new TokenBuckets(runtime, DIALS);
     this.#urgentDials = new TokenBuckets(runtime, URGENT_DIALS);
+    this.#isolatedDials = new TokenBuckets(runtime, ISOLATED_DIALS);
     this.#falseAlarms = new TokenBuckets(runtime, FALSE_ALARMS);
     this.#falseAlarmsOfPeers = new TokenBuckets(runtime, FALSE_ALARMS_OF_PEER);
   }
@@ -43,6 +47,11 @@ export class DialBudget {
   /** Counts a dial. Returns false if it must not be made now. */
   take({ isUrgent }: { readonly isUrgent: boolean }): boolean {
     return !this.isOverloaded || (isUrgent && this.#takeUrgent()) || this.#dials.take();
+  }
+
+  /** Counts a repeated probe of a node without neighbours. Returns false if it must not be made now. */
+  takeIsolated(): boolean {
+    return this.#isolatedDials.take();
   }
 
   /** Records that the process of a suspected peer was running. */

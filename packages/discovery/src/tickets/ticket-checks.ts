@@ -5,6 +5,7 @@ import {
   type PeerId,
   type Scope,
   safeListener,
+  TokenBuckets,
   TurnBudget,
 } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
@@ -17,6 +18,9 @@ const log = createLog('discovery:tickets');
 
 /** Maximum time between two looks at the wall clock, in ms. It may jump while a timer runs, and access must end within a second. */
 const LOOK_EVERY_MS = 900;
+
+/** Limits how often asynchronous answers notify the checks. Each notification makes their owners review all of their peers. */
+const NOTIFICATIONS = { burst: 8, perSecond: 10 };
 
 interface TicketChecksOptions {
   readonly scope: Scope;
@@ -107,6 +111,24 @@ export class TicketChecks {
     return restMs === Number.POSITIVE_INFINITY ? restMs : nowMs + Math.min(restMs, LOOK_EVERY_MS);
   }
 
+  /** Returns a function that notifies the checks that use these rules, at once or within 100 ms. */
+  #notifierOf(rules: TicketRules): () => void {
+    const { scope } = this.#options;
+    const notifications = new TokenBuckets<void>(scope.runtime, NOTIFICATIONS);
+    let isDelayed = false;
+    const notify = (): void => {
+      isDelayed = false;
+      notifications.take();
+      for (const check of this.#checks) if (check.uses(rules)) check.changed();
+    };
+    return () => {
+      if (isDelayed || scope.isClosing) return;
+      isDelayed = !notifications.has();
+      if (isDelayed) scope.after(1_000 / NOTIFICATIONS.perSecond, notify);
+      else notify();
+    };
+  }
+
   #answersOf(rules: TicketRules): TicketAnswers {
     const { scope, transport, wallNow } = this.#options;
     const known = this.#answers.get(rules);
@@ -115,9 +137,7 @@ export class TicketChecks {
       scope,
       transport,
       wallNow,
-      onChange: () => {
-        for (const check of this.#checks) if (check.uses(rules)) check.changed();
-      },
+      onChange: this.#notifierOf(rules),
       onError: (error) => {
         this.#failed.add(1);
         log.alert('%s', error.message);

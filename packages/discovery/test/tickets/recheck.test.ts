@@ -3,6 +3,7 @@ import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { type Discovery, type PeerInfo, peerInfo, ticketRules } from '../../src/index.ts';
 import { inWorld, startNode } from '../sim/cluster.ts';
+import { peerId } from '../support/entries.ts';
 
 const Pass = uniqueId('test.pass');
 
@@ -76,4 +77,24 @@ it('a peer with many tickets does not displace the answers for other peers', () 
     isValid.mockClear();
     check.refusalOf(withTicket(discovery, 0));
     expect(isValid).not.toHaveBeenCalled();
+  }));
+
+it('many asynchronous answers cause few notifications, and the last one is reported within 100 ms', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { discovery } = await startNode(world.host('guard'));
+    discovery.addTicket({ class: Pass, data: Uint8Array.of(1) });
+    await world.sleep(500);
+    let delayMs = 0;
+    const isValid = (): Promise<boolean> => world.sleep(++delayMs).then(() => true);
+    const peers = Array.from({ length: 500 }, (_, index) =>
+      peerInfo({ ...discovery.me, peer: peerId(`guest ${index}`) }, undefined),
+    );
+    const admitted: number[] = [];
+    const review = (): number => peers.filter((peer) => check.refusalOf(peer) === undefined).length;
+    const rules = ticketRules({ signature: 'pass/1', class: Pass, isValid });
+    const check = discovery.checkTickets([rules], () => admitted.push(review()));
+    expect(review()).toBe(0);
+    await world.sleep(601);
+    expect(admitted.at(-1)).toBe(500);
+    expect(admitted.length).toBeLessThan(20);
   }));

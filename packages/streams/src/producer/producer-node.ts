@@ -1,10 +1,4 @@
-import {
-  type Discovery,
-  explainIsolation,
-  type PeerInfo,
-  type TicketCheck,
-  type TicketRules,
-} from '@mosaik/discovery';
+import { type Discovery, explainIsolation, type PeerInfo, type TicketRules } from '@mosaik/discovery';
 import {
   createWatch,
   type MosaikError,
@@ -15,13 +9,12 @@ import {
   type WatchSource,
 } from '@mosaik/primitives';
 import { StreamCode } from '../codes.ts';
-import { isSame, peerCondition } from '../conditions/peer-condition.ts';
+import { peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { Selector } from '../criteria/filter.ts';
 import { datumCodec, type StreamDefinition } from '../definition.ts';
 import { FullError, JournalFailedError, OfflineError, ProducerClosedError } from '../errors.ts';
 import type { ProducerMetrics } from '../metrics.ts';
-import { safeCall } from '../safe-callback.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
 import type { Backlog } from './congestion.ts';
@@ -35,6 +28,7 @@ import { SendQueue, type SendTarget } from './send-queue.ts';
 import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './shares/share-member.ts';
 import { Shares } from './shares/shares.ts';
+import { Access } from './subscribers/access.ts';
 import { Capacity, type SubscriptionRefusal, type SubscriptionRequest } from './subscribers/capacity.ts';
 import { PeerAccounts } from './subscribers/peer-accounts.ts';
 import { RateLimiter } from './subscribers/rate-limiter.ts';
@@ -72,8 +66,7 @@ export class ProducerNode<In> {
   readonly #options: ProducerNodeOptions<In>;
   readonly #scope: Scope;
   readonly #sends: SendBudget;
-  readonly #tickets: TicketCheck;
-  readonly #onPeerChange = (): void => this.#reviewConsumers('changed');
+  readonly #access: Access<Subscriber | ShareMember>;
   #fanout: Fanout;
   #shares: Shares;
   readonly #egress: RateLimiter | undefined;
@@ -94,15 +87,14 @@ export class ProducerNode<In> {
   #droppedTooSlow = 0;
 
   constructor(options: ProducerNodeOptions<In>) {
-    const { definition, settings, scope, discovery, metrics, sends } = options;
+    const { definition, settings, scope, metrics, sends } = options;
     this.definition = definition;
     this.settings = settings;
     this.#options = options;
     this.#scope = scope;
     this.#sends = sends;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
-    this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers('all'));
-    scope.onClose(() => this.#tickets[Symbol.dispose]());
+    this.#access = this.#newAccess();
     this.#epoch = freshEpoch(scope.runtime);
     this.#accounts = new PeerAccounts(scope.runtime, options.shortestRttMs);
     this.#capacity = new Capacity(settings.maxConsumers, (count) => metrics.consumers(count));
@@ -192,7 +184,7 @@ export class ProducerNode<In> {
     this.refused.delete(request.info.peer);
     this.#capacity.addConsumer(request);
     const { share, link, info } = request;
-    void link.ended.then(this.#options.discovery.watchPeers(info.peer, this.#onPeerChange));
+    void link.ended.then(this.#options.discovery.watchPeers(info.peer, this.#access.reviewChanged));
     if (share === undefined) this.#open(request);
     else this.#shares.join({ ...request, share });
     return undefined;
@@ -200,7 +192,7 @@ export class ProducerNode<In> {
 
   /** Waits for asynchronous checks of a peer's tickets. */
   ticketsChecked(peer: PeerId): Promise<void> {
-    return this.#tickets.settled(peer);
+    return this.#access.tickets.settled(peer);
   }
 
   /** Accepts the rest of running calls as far as there is room, and rejects further data and subscriptions. The first step of closing. */
@@ -323,34 +315,23 @@ export class ProducerNode<In> {
     this.sendQueue.update();
   }
 
-  /** Updates the catalog information of the consumers, and disconnects those that are no longer allowed. */
-  #reviewConsumers(which: 'changed' | 'all'): void {
-    if (this.#isClosed) return;
-    let isChanged = false;
-    for (const channel of this.consumers) {
-      // A consumer may be missing from the catalog for a while. Its tickets expire nevertheless.
-      const info = this.#options.lookUp(channel.info.peer) ?? channel.info;
-      const isNew = !isSame(info, channel.info);
-      channel.info = info;
-      isChanged ||= isNew;
-      if (!isNew && which === 'changed') continue;
-      const reason = this.#tickets.refusalOf(info) ?? (isNew ? this.#rejectionOf(info) : undefined);
-      if (reason === undefined) continue;
-      if (channel instanceof Subscriber) this.#remove(channel);
-      channel.close(StreamCode.NotAllowed, reason);
-    }
-    if (isChanged) this.#changed();
-  }
-
-  #rejectionOf(info: PeerInfo): string | undefined {
-    const call = (): boolean => this.settings.acceptIf(info);
-    const isAccepted = safeCall(this.#scope, 'acceptIf', { call, otherwise: false });
-    return isAccepted ? undefined : 'not allowed by acceptIf';
+  #newAccess(): Access<Subscriber | ShareMember> {
+    return new Access({
+      ...this.#options,
+      ticketRules: this.ticketRules,
+      acceptIf: this.settings.acceptIf,
+      consumers: () => (this.#isClosed ? [] : this.consumers),
+      disconnect: (consumer, reason) => {
+        if (consumer instanceof Subscriber) this.#remove(consumer);
+        consumer.close(StreamCode.NotAllowed, reason);
+      },
+      onChange: () => this.#changed(),
+    });
   }
 
   #refusalOf(info: PeerInfo): SubscriptionRefusal | undefined {
     if (this.#isClosed) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
-    const reason = this.#tickets.refusalOf(info) ?? this.#rejectionOf(info);
+    const reason = this.#access.refusalOf(info);
     return reason === undefined ? undefined : { code: StreamCode.NotAllowed, reason };
   }
 

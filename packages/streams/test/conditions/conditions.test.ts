@@ -45,7 +45,7 @@ describe('the conditions of a producer', () => {
       Array.from({ length: 5 }, subscribe);
       await enough;
       expect(producer.consumers).toHaveLength(20);
-    }),
+    }).then(() => {}),
   );
 
   it('reject waits when it is closed', async () => {

@@ -1,6 +1,6 @@
-import { ticketRules } from '@mosaik/discovery';
+import { type TicketCheck, ticketRules } from '@mosaik/discovery';
 import { uniqueId } from '@mosaik/primitives';
-import type { World } from '@mosaik/testing';
+import { type World, workPerTurn } from '@mosaik/testing';
 import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it, vi } from 'vitest';
 import { type ConsumerOptions, stream } from '../../src/index.ts';
@@ -178,4 +178,24 @@ it('a consumer whose own clock is ahead keeps trying with a ticket that has not 
     using _wrong = vi.spyOn(host.runtime, 'wallNow').mockReturnValue(untilMs + 1);
     streams.consumer(Items);
     await world.until(() => producer.consumers.length === 1, { withinMs: 10_000 });
+  }));
+
+it('other events run while a producer checks the tickets of many consumers again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const rules = ticketRules({ signature: 'pass/1', class: uniqueId('test.pass'), isValid: () => true });
+    const checkTickets = vi.spyOn(producerNode.discovery, 'checkTickets');
+    const producer = producerNode.streams.producer(Items, { ticketRules: rules });
+    consumerNode.discovery.addTicket({ class: rules.class, data: Uint8Array.of(1) });
+    for (let count = 0; count < 300; count++) consumerNode.streams.consumer(Items);
+    await producer.when().subscribed().minimumOf(300);
+    const work = workPerTurn(producerNode.host.runtime, 0.2);
+    // Each consumer counts as a peer with its own signature.
+    vi.spyOn(checkTickets.mock.results[0]?.value as TicketCheck, 'refusalOf').mockImplementation(() => {
+      work.count();
+      return 'revoked';
+    });
+    rules.recheck();
+    await world.until(() => producer.consumers.length === 0, { withinMs: 100 });
+    expect(work.max).toBeLessThan(100);
   }));

@@ -2,6 +2,7 @@ import type { Network, PeerId } from 'mosaik';
 import type { CallerStats } from 'mosaik/functions';
 import type { ChannelInspection, Durations } from 'mosaik/inspection';
 import type { FunctionId, GroupId, StreamId } from 'mosaik/primitives';
+import { indexBy } from './index-by.ts';
 import type { Surveyed } from './inspect.ts';
 import { addedSince, type Percentiles, percentilesOf } from './latency.ts';
 import { type Problem, problemsOf } from './problems.ts';
@@ -207,8 +208,9 @@ function commitTimes(nodes: readonly Surveyed[]): ReadonlyMap<GroupId, Durations
   const times = new Map<GroupId, Durations[]>();
   for (const { inspection, previous } of nodes) {
     if (previous === undefined) continue;
+    const groups = indexBy(previous.groups, 'group');
     for (const { group, durations } of inspection?.groups ?? []) {
-      const before = previous.groups.find((one) => one.group === group)?.durations;
+      const before = groups.get(group)?.durations;
       times.set(group, [...(times.get(group) ?? []), addedSince(before, durations)]);
     }
   }
@@ -219,8 +221,9 @@ function functionRows(nodes: readonly Surveyed[]): FunctionRow[] {
   const rows = new Map<FunctionId, { name: string; handlers: HandlerRow[]; durations: Durations[] }>();
   for (const { peer, inspection, previous } of nodes) {
     const seconds = previous && inspection ? (inspection.uptimeMs - previous.uptimeMs) / 1000 : 0;
+    const functions = indexBy(previous?.functions, 'function');
     for (const { function: id, name, durations, callers: _, ...stats } of inspection?.functions ?? []) {
-      const before = previous?.functions?.find((one) => one.function === id);
+      const before = functions.get(id);
       const calls =
         before === undefined || seconds <= 0 ? 0 : Math.max(0, stats.ended - before.ended) / seconds;
       const added = previous === undefined ? [] : addedSince(before?.durations, durations);
@@ -246,14 +249,15 @@ function functionRows(nodes: readonly Surveyed[]): FunctionRow[] {
 /** Returns the calls between nodes of the catalog. Handlers report them. */
 function callRows(nodes: readonly Surveyed[]): CallRow[] {
   const known = new Set(nodes.map(({ peer }) => peer.peer));
-  return nodes.flatMap(({ peer: { peer: handler }, inspection, previous }) =>
-    (inspection?.functions ?? []).flatMap(({ function: id, callers = [] }) => {
-      const before = previous?.functions?.find((one) => one.function === id)?.callers;
+  return nodes.flatMap(({ peer: { peer: handler }, inspection, previous }) => {
+    const functions = indexBy(previous?.functions, 'function');
+    return (inspection?.functions ?? []).flatMap(({ function: id, callers = [] }) => {
+      const before = indexBy(functions.get(id)?.callers, 'peer');
       const seconds = ((inspection?.uptimeMs ?? 0) - (previous?.uptimeMs ?? 0)) / 1000;
       return callers
         .filter(({ peer }) => known.has(peer))
         .map((counts) => {
-          const last = before?.find(({ peer }) => peer === counts.peer);
+          const last = before.get(counts.peer);
           // A handler that forgets a caller restarts its numbers at 0.
           const calls = last === undefined ? 0 : Math.max(0, callsOf(counts) - callsOf(last));
           return {
@@ -265,8 +269,8 @@ function callRows(nodes: readonly Surveyed[]): CallRow[] {
             errors: counts.failed + counts.refused,
           };
         });
-    }),
-  );
+    });
+  });
 }
 
 function callsOf({ ended, refused }: CallerStats): number {

@@ -1,6 +1,7 @@
 import type { PeerId, PeerInfo } from 'mosaik';
-import type { ChannelInspection, GroupInspection, Inspection } from 'mosaik/inspection';
+import type { ChannelInspection, GroupInspection } from 'mosaik/inspection';
 import type { GroupId, StreamId } from 'mosaik/primitives';
+import { indexBy } from './index-by.ts';
 import type { Surveyed } from './inspect.ts';
 
 /** The data that one producer has sent to one consumer. */
@@ -60,45 +61,61 @@ function streamsOf(nodes: readonly Surveyed[]): StreamView[] {
     for (const { stream, name } of inspection?.consumers ?? [])
       if (!names.has(stream)) names.set(stream, name);
   }
+  const producers = Map.groupBy(
+    nodes.flatMap(({ peer }) => producedBy(peer, names).map((stream) => ({ stream, peer: peer.peer }))),
+    ({ stream }) => stream,
+  );
+  const edges = edgesOf(nodes);
   const views = [...names].map(([stream, name]) => ({
     stream,
     name,
-    producers: nodes.filter(({ peer }) => peer.produces(stream)).map(({ peer }) => peer.peer),
-    edges: edgesOf(stream, nodes),
+    producers: producers.get(stream)?.map(({ peer }) => peer) ?? [],
+    edges: [...(edges.get(stream) ?? [])].sort(([a], [b]) => compareTexts(a, b)).map(([, edge]) => edge),
   }));
   return views.sort((a, b) => compareTexts(a.name, b.name));
 }
 
-/** Returns the subscriptions of a stream as their producers report them, or as consumers do for producers that did not answer. */
-function edgesOf(stream: StreamId, nodes: readonly Surveyed[]): Edge[] {
-  const edges = new Map<string, Edge>();
+/** Returns the known streams that a peer produces. A large entry lists only some of them. */
+function producedBy(peer: PeerInfo, known: ReadonlyMap<StreamId, unknown>): readonly StreamId[] {
+  if (peer.listsAllOffers) return peer.streams;
+  return [...known.keys()].filter((stream) => peer.offers(stream) && peer.produces(stream));
+}
+
+/** Returns the subscriptions of each stream as their producers report them, or as consumers do for producers that did not answer. */
+function edgesOf(nodes: readonly Surveyed[]): ReadonlyMap<StreamId, ReadonlyMap<string, Edge>> {
+  const streams = new Map<StreamId, Map<string, Edge>>();
+  const add = (stream: StreamId, edge: Edge, { replaces }: { readonly replaces: boolean }): void => {
+    const edges = streams.get(stream) ?? new Map<string, Edge>();
+    const key = `${edge.producer} ${edge.consumer}`;
+    if (replaces || !edges.has(key)) streams.set(stream, edges.set(key, edge));
+  };
   for (const { peer, inspection, previous } of nodes) {
-    const producerIn = (one: Inspection | undefined) =>
-      one?.producers.find((producer) => producer.stream === stream);
-    const last = producerIn(previous)?.consumers;
-    for (const channel of producerIn(inspection)?.consumers ?? []) {
-      const ends = { producer: peer.peer, consumer: channel.peer };
-      edges.set(`${ends.producer} ${ends.consumer}`, { ...ends, ...flowOf(channel, last) });
+    const before = indexBy(previous?.producers, 'stream');
+    for (const { stream, consumers } of inspection?.producers ?? []) {
+      const last = indexBy(before.get(stream)?.consumers, 'peer');
+      for (const channel of consumers) {
+        const flow = flowOf(channel, last.get(channel.peer));
+        add(stream, { producer: peer.peer, consumer: channel.peer, ...flow }, { replaces: true });
+      }
     }
   }
   for (const { peer, inspection, previous } of nodes) {
-    const consumerIn = (one: Inspection | undefined) =>
-      one?.consumers.find((consumer) => consumer.stream === stream);
-    const last = consumerIn(previous)?.producers;
-    for (const channel of consumerIn(inspection)?.producers ?? []) {
-      const ends = { producer: channel.peer, consumer: peer.peer };
-      const key = `${ends.producer} ${ends.consumer}`;
-      if (channel.state === 'live' && !edges.has(key)) edges.set(key, { ...ends, ...flowOf(channel, last) });
+    const before = indexBy(previous?.consumers, 'stream');
+    for (const { stream, producers } of inspection?.consumers ?? []) {
+      const last = indexBy(before.get(stream)?.producers, 'peer');
+      for (const channel of producers.filter(({ state }) => state === 'live')) {
+        const flow = flowOf(channel, last.get(channel.peer));
+        add(stream, { producer: channel.peer, consumer: peer.peer, ...flow }, { replaces: false });
+      }
     }
   }
-  return [...edges].sort(([a], [b]) => compareTexts(a, b)).map(([, edge]) => edge);
+  return streams;
 }
 
 function flowOf(
-  { peer, datums, bytes, uptimeMs, lagDatums }: ChannelInspection,
-  previous: readonly ChannelInspection[] = [],
+  { datums, bytes, uptimeMs, lagDatums }: ChannelInspection,
+  last: ChannelInspection | undefined,
 ): Omit<Edge, 'producer' | 'consumer'> {
-  const last = previous.find((channel) => channel.peer === peer);
   const seconds = last === undefined ? 0 : (uptimeMs - last.uptimeMs) / 1000;
   // The counters and the uptime of a new subscription restart at 0.
   const rate = (now: number, then: number | undefined): number | undefined =>
@@ -114,10 +131,14 @@ function flowOf(
 
 function groupsOf(nodes: readonly Surveyed[]): GroupView[] {
   const names = new Map<GroupId, string>();
-  for (const { peer, inspection } of nodes)
+  const members = nodes.map(({ peer, inspection }) => ({
+    peer,
+    reports: indexBy(inspection?.groups, 'group'),
+  }));
+  for (const { peer, reports } of members)
     for (const group of peer.groups) {
       // An observer can use another name for the group, so the name that voters use has priority.
-      const role = inspection?.groups.find((one) => one.group === group)?.role;
+      const role = reports.get(group)?.role;
       const isVoter = role === 'leader' || role === 'voter';
       if (isVoter || !names.has(group)) names.set(group, peer.nameOf(group));
     }
@@ -125,15 +146,19 @@ function groupsOf(nodes: readonly Surveyed[]): GroupView[] {
   for (const { peer, inspection } of nodes)
     for (const { group } of inspection?.groups ?? [])
       if (!names.has(group)) names.set(group, peer.nameOf(group));
-  const views = [...names].map(([group, name]) => groupOf(group, name, nodes));
+  const memberships = members.flatMap(({ peer, reports }) => {
+    const offered = peer.listsAllOffers
+      ? peer.groups
+      : [...names.keys()].filter((group) => peer.offers(group));
+    const groups = new Set([...offered, ...reports.keys()]);
+    return Array.from(groups, (group) => ({ group, peer: peer.peer, report: reports.get(group) }));
+  });
+  const byGroup = Map.groupBy(memberships, ({ group }) => group);
+  const views = [...names].map(([group, name]) => groupOf(group, name, byGroup.get(group) ?? []));
   return views.sort((a, b) => compareTexts(a.name, b.name));
 }
 
-function groupOf(group: GroupId, name: string, nodes: readonly Surveyed[]): GroupView {
-  const reports = nodes.flatMap(({ peer, inspection }) => {
-    const report = inspection?.groups.find((one) => one.group === group);
-    return report !== undefined || peer.offers(group) ? [{ peer: peer.peer, report }] : [];
-  });
+function groupOf(group: GroupId, name: string, reports: readonly Omit<MemberView, 'lag'>[]): GroupView {
   // The members in the newest term know the current leader. Among them, the highest commit index is the most recent.
   const newest = reports
     .flatMap(({ report }) => report ?? [])

@@ -1,4 +1,4 @@
-import { createWorld } from '@mosaik/testing';
+import { createWorld, workPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { Counter, lock, memory, Network, stream } from '../src/index.ts';
 import { problemsOf } from '../src/prometheus/readiness.ts';
@@ -21,7 +21,9 @@ it.each([
     const group = await node.groups.join({ key: 'k', machine: Counter });
     await group.execute({ add: 1 });
     vi.spyOn(group, 'why').mockReturnValue({ code, text: 'the reason', remedy: '', sinceMs: 0 });
-    expect(problemsOf(node)).toEqual(expected.map((text) => text.replace('NAME', group.id.slice(0, 10))));
+    expect(await problemsOf(node)).toEqual(
+      expected.map((text) => text.replace('NAME', group.id.slice(0, 10))),
+    );
   }),
 );
 
@@ -29,7 +31,7 @@ it('a node is not ready while the report of a reversion hides that its group has
   withNode(async (node) => {
     const group = await node.groups.join({ key: 'k', machine: Counter, consensus: { founders: 3 } });
     vi.spyOn(group, 'why').mockReturnValue({ code: 'reverted', text: '', remedy: '', sinceMs: 0 });
-    expect(problemsOf(node)).toEqual([expect.stringContaining('it has no leader')]);
+    expect(await problemsOf(node)).toEqual([expect.stringContaining('it has no leader')]);
   }));
 
 it('the problems of a node contain the name of a collection instead of its id', () =>
@@ -37,7 +39,28 @@ it('the problems of a node contain the name of a collection instead of its id', 
     await node.collections.open(lock('stock'));
     for (const group of node.groups.joined.values())
       vi.spyOn(group, 'why').mockReturnValue({ code: 'noQuorum', text: '', remedy: '', sinceMs: 0 });
-    expect(problemsOf(node)).toEqual([expect.stringMatching(/^group [^:]*stock: /)]);
+    expect(await problemsOf(node)).toEqual([expect.stringMatching(/^group [^:]*stock: /)]);
+  }));
+
+it('other events run while many groups are examined, and a group that is closed meanwhile is no problem', () =>
+  withNode(async (node) => {
+    const join = (index: number) => node.groups.join({ key: `key ${index}`, machine: Counter });
+    const groups = await Promise.all(Array.from({ length: 200 }, (_, index) => join(index)));
+    await Promise.all(groups.map((group) => group.execute({ add: 1 })));
+    const work = workPerTurn(node.runtime, 0.2);
+    for (const group of groups) {
+      const reason = group.why();
+      vi.spyOn(group, 'why').mockImplementation(() => {
+        work.count();
+        return reason;
+      });
+    }
+    const last = [...node.groups.joined.values()].at(-1) as (typeof groups)[number];
+    vi.mocked(last.why).mockRestore();
+    const problems = problemsOf(node);
+    await last.close();
+    expect(await problems).toEqual([]);
+    expect(work.max).toBeLessThan(100);
   }));
 
 it('a node is not ready from the failure of a view until that view is closed', () =>
@@ -48,10 +71,10 @@ it('a node is not ready from the failure of a view until that view is closed', (
       throw new Error('a bug');
     };
     const view = node.store.view(events, { name: 'count', version: 1, initial: () => 0, apply });
-    expect(problemsOf(node)).toEqual([]);
+    expect(await problemsOf(node)).toEqual([]);
     await node.streams.producer(events).send('first');
     await expect(view.when().reaches(1).wait()).rejects.toThrow('a bug');
-    expect(problemsOf(node)).toEqual(['view count: it has failed']);
+    expect(await problemsOf(node)).toEqual(['view count: it has failed']);
     await view.close();
-    expect(problemsOf(node)).toEqual([]);
+    expect(await problemsOf(node)).toEqual([]);
   }));

@@ -123,15 +123,15 @@ it('a node whose group waits for room on a full disk is not ready, and why() of 
       },
     });
     await group.execute({ add: 1 });
-    expect(problemsOf(node)).toEqual([]);
+    expect(await problemsOf(node)).toEqual([]);
     fullForMs = 2_000;
     expect(group.why()).toMatchObject({
       code: 'diskFull',
       text: expect.stringMatching(/^the disk is full, .*\(for 2\.0 s\)$/),
     });
-    expect(problemsOf(node)).toEqual([expect.stringContaining('the disk is full')]);
+    expect(await problemsOf(node)).toEqual([expect.stringContaining('the disk is full')]);
     fullForMs = undefined;
-    expect(problemsOf(node)).toEqual([]);
+    expect(await problemsOf(node)).toEqual([]);
   });
   expect(world.errors).toEqual([]);
 });
@@ -181,9 +181,10 @@ it('a node that is alone is ready only if it does not look for a network', async
     await using first = await start('first', { bootstrap: ['sim://first'] });
     await using dialling = await start('dialling', { bootstrap: ['sim://absent'] });
     await using searching = await start('searching', { find: [{ name: 'empty', async *find() {} }] });
-    const counts = (): number[] => [dialling, searching].map((node) => problemsOf(node).length);
-    expect(counts()).toEqual([1, 1]);
+    const counts = (): Promise<number[]> =>
+      Promise.all([dialling, searching].map(async (node) => (await problemsOf(node)).length));
+    expect(await counts()).toEqual([1, 1]);
     await world.sleep(5_000);
-    expect([problemsOf(first).length, ...counts()]).toEqual([0, 1, 1]);
+    expect([(await problemsOf(first)).length, ...(await counts())]).toEqual([0, 1, 1]);
   });
 });

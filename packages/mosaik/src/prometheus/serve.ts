@@ -76,12 +76,12 @@ export async function servePrometheus(
   const pages: Pages = {
     '/metrics': sharedPage(() => metricsPage(node, processMetrics)),
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
-    '/readyz': () => {
-      const problems = [...problemsOf(node), ...problemsOfProgram(readyIf)];
+    '/readyz': sharedPage(async () => {
+      const problems = [...(await problemsOf(node)), ...problemsOfProgram(readyIf)];
       return problems.length === 0
         ? { status: 200, text: 'ready\n' }
         : { status: 503, text: `${problems.join('\n')}\n` };
-    },
+    }),
   };
   const server = createServer(TIMEOUTS, listenerOf(pages));
   server.maxConnections = CONNECTIONS_MAX;

@@ -180,8 +180,9 @@ it('a consumer whose own clock is ahead keeps trying with a ticket that has not 
     await world.until(() => producer.consumers.length === 1, { withinMs: 10_000 });
   }));
 
-it('other events run while a producer checks the tickets of many consumers again', () =>
-  inWorld({ seed: 1 }, async (world) => {
+describe('a producer that checks the tickets of many consumers again', () => {
+  /** Revokes the tickets of 300 consumers. Returns the most checks in one turn. */
+  async function revokeAll(world: World, checkMs: number): Promise<number> {
     const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
     const rules = ticketRules({ signature: 'pass/1', class: uniqueId('test.pass'), isValid: () => true });
     const checkTickets = vi.spyOn(producerNode.discovery, 'checkTickets');
@@ -189,7 +190,7 @@ it('other events run while a producer checks the tickets of many consumers again
     consumerNode.discovery.addTicket({ class: rules.class, data: Uint8Array.of(1) });
     for (let count = 0; count < 300; count++) consumerNode.streams.consumer(Items);
     await producer.when().subscribed().minimumOf(300);
-    const work = workPerTurn(producerNode.host.runtime, 0.2);
+    const work = workPerTurn(producerNode.host.runtime, checkMs);
     // Each consumer counts as a peer with its own signature.
     vi.spyOn(checkTickets.mock.results[0]?.value as TicketCheck, 'refusalOf').mockImplementation(() => {
       work.count();
@@ -197,5 +198,12 @@ it('other events run while a producer checks the tickets of many consumers again
     });
     rules.recheck();
     await world.until(() => producer.consumers.length === 0, { withinMs: 100 });
-    expect(work.max).toBeLessThan(100);
-  }));
+    return work.max;
+  }
+
+  it('lets other events run', () =>
+    inWorld({ seed: 1 }, async (world) => expect(await revokeAll(world, 0.2)).toBeLessThan(100)));
+
+  it('stops pausing when the revoked ones have kept their access for 250 ms', () =>
+    inWorld({ seed: 1 }, async (world) => expect(await revokeAll(world, 3)).toBeGreaterThan(200)));
+});

@@ -3,6 +3,9 @@ import { type PeerId, type Scope, TurnBudget } from '@mosaik/primitives';
 import { isSame } from '../../conditions/peer-condition.ts';
 import { safeCall } from '../../safe-callback.ts';
 
+/** Time after which a review no longer pauses, in ms. Access must end soon, also on a busy event loop. */
+const PAUSES_MS = 250;
+
 interface AccessOptions<Consumer> {
   readonly scope: Scope;
   readonly discovery: Discovery;
@@ -54,10 +57,12 @@ export class Access<Consumer extends { info: PeerInfo }> {
   /** Works in slices, because the rules verify each signature again after `recheck`. */
   #reviewTickets(): void {
     const { scope, consumers, disconnect } = this.#options;
-    void new TurnBudget(scope.runtime).forEach(consumers(), (consumer) => {
+    const untilMs = scope.runtime.now() + PAUSES_MS;
+    const review = (consumer: Consumer): void => {
       const reason = this.tickets.refusalOf(this.#infoOf(consumer));
       if (reason !== undefined) disconnect(consumer, reason);
-    });
+    };
+    void new TurnBudget(scope.runtime).forEach(consumers(), review, () => scope.runtime.now() < untilMs);
   }
 
   /** A consumer may be missing from the catalog for a while. Its tickets expire nevertheless. */

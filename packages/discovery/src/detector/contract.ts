@@ -105,8 +105,10 @@ export interface Detector {
   onAnswer(peer: PeerId, own: number, watched: number): void;
   /** Counts a dial on behalf of another node. Returns false if this node must not make it. */
   takeDial(): boolean;
-  /** The connection to a peer ended without an announcement, or a dial to a member failed. */
+  /** The connection to a peer ended without an announcement. */
   onConnectionLost(peer: PeerId): void;
+  /** A dial to a member failed. */
+  onUnreachable(peer: PeerId): void;
   /** The connection to a peer is being closed because it is not needed. Failed probes over it are ignored. */
   onReleased(peer: PeerId): void;
   /** A newer entry of a peer has arrived. This ends suspicions about older ones. */

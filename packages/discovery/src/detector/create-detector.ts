@@ -16,6 +16,11 @@ export { detectionBoundMs, detectorDefaults, nackAfterMs } from './options.ts';
 
 /** Number of probes within `lostSuspicionMs`. The process may have restarted, and the first probe may have used the old connection. */
 const LOST_PROBES = 4;
+/**
+ * Time for which failed dials are ignored after an unreachable peer has proved to be running, in ms. A firewall may separate the two nodes,
+ * and each suspicion and its refutation reach the whole network.
+ */
+const IGNORES_DIALS_MS = 300_000;
 
 /**
  * Creates a failure detector based on SWIM (Das, Gupta, Motivala 2002) with the local health awareness of Lifeguard (Dadgar, Phillips,
@@ -50,6 +55,7 @@ class SwimDetector implements Detector {
   readonly #aliveAtMs = new Map<PeerId, number>();
   /** Peers that will be probed because of a rumour. Invariant: contains only peers in the catalog. */
   readonly #rumoured = new Set<PeerId>();
+  #ignoresDialsUntilMs = Number.NEGATIVE_INFINITY;
   #isStarted = false;
 
   constructor(host: DetectorHost, options: DetectorOptions) {
@@ -141,7 +147,14 @@ class SwimDetector implements Detector {
   onConnectionLost(peer: PeerId): void {
     if (this.#host.scope.isClosing) return;
     this.#watch.look();
-    this.#probes.launchLost(peer);
+    this.#probes.launchLost(peer, 'lost');
+  }
+
+  onUnreachable(peer: PeerId): void {
+    const isIgnored = this.#host.runtime.now() < this.#ignoresDialsUntilMs;
+    if (this.#host.scope.isClosing || (isIgnored && this.#host.neighbours().length > 0)) return;
+    this.#watch.look();
+    this.#probes.launchLost(peer, 'unreachable');
   }
 
   onReleased(peer: PeerId): void {
@@ -252,8 +265,9 @@ class SwimDetector implements Detector {
     if (held === undefined) {
       this.onGone(target);
     } else if (compareVersions(held, version) > 0) {
-      // The peer has announced itself since the probe started, so the result no longer applies.
-      this.#probes.launch(target, reason);
+      // The peer has announced itself since the probe started, so the result no longer applies. It may have failed right afterwards.
+      if (reason === 'unreachable') this.#onFalseAlarm(run.plan);
+      else this.#probes.launch(target, reason === 'lost' ? 'unreachable' : reason);
     } else {
       this.#suspect(run, isRefused);
     }
@@ -288,15 +302,25 @@ class SwimDetector implements Detector {
   #probeAgain({ plan, startedAtMs }: ProbeRun): void {
     const { target, reason } = plan;
     const { lostSuspicionMs, probeTimeoutMs } = this.#options;
-    const nextAtMs = startedAtMs + (reason === 'lost' ? lostSuspicionMs / LOST_PROBES : 2 * probeTimeoutMs);
+    const isLost = reason === 'lost' || reason === 'unreachable';
+    const nextAtMs = startedAtMs + (isLost ? lostSuspicionMs / LOST_PROBES : 2 * probeTimeoutMs);
     this.#watch.after(Math.max(0, nextAtMs - this.#host.runtime.now()), () => {
       if (this.#suspicions.has(target)) this.#probes.launch(target, reason);
+      else if (reason === 'unreachable') this.#onFalseAlarm(plan);
     });
+  }
+
+  /** Handles the end of the probes of an unreachable peer. If its process is still in the catalog, only this node cannot reach it. */
+  #onFalseAlarm({ target, version }: ProbePlan): void {
+    if (this.#host.versionOf(target)?.start === version.start)
+      this.#ignoresDialsUntilMs = this.#host.runtime.now() + IGNORES_DIALS_MS;
   }
 
   /** Declares a peer dead. `version` is that of the entry held when the probe started, so a rumour cannot affect which version is removed. */
   #onExpire(peer: PeerId, version: EntryVersion, isFirstHand: boolean): void {
     if (isFirstHand) this.#host.spread({ kind: 'dead', peer, version, by: this.#host.self });
+    // The neighbours of other peers may have failed as well.
+    this.#ignoresDialsUntilMs = Number.NEGATIVE_INFINITY;
     this.onGone(peer);
     this.#host.declareDead(peer, version);
     this.#host.report(peer, 'suspected');

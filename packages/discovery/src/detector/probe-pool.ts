@@ -68,10 +68,10 @@ export class ProbePool {
   }
 
   /** Starts a probe over a new connection. A running probe is cancelled, because it used the lost connection. */
-  launchLost(target: PeerId): void {
+  launchLost(target: PeerId, reason: 'lost' | 'unreachable'): void {
     this.#runs.get(target)?.cancel();
     this.#runs.delete(target);
-    this.launch(target, 'lost');
+    this.launch(target, reason);
   }
 
   /** Cancels the running or waiting probe of a peer. */

@@ -16,8 +16,8 @@ export type ProbeOutcome =
   /** The peer did not answer. `isRefused` means that its process has ended, because a new connection was refused. */
   | { readonly kind: 'silent'; readonly isRefused: boolean };
 
-/** Why a peer is probed: it is its turn, its connection was lost, or another node reports that it does not answer. */
-export type ProbeReason = 'turn' | 'lost' | 'rumour';
+/** Why a peer is probed: it is its turn, its connection was lost, a dial has failed, or another node reports that it does not answer. */
+export type ProbeReason = 'turn' | 'lost' | 'unreachable' | 'rumour';
 
 /** Parameters of a probe. */
 export interface ProbePlan {

@@ -346,7 +346,7 @@ export class DiscoveryWiring {
       onReached: (peer) => this.syncer.reached(peer),
       used: () => busyPeers(this.transport),
       prune: (peer) => this.#prune(peer),
-      onUnreachable: (peer) => this.detector.onConnectionLost(peer),
+      onUnreachable: (peer) => this.detector.onUnreachable(peer),
     });
   }
 

@@ -1,7 +1,8 @@
 import { textCodec } from '@mosaik/primitives';
+import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { protocol } from '@mosaik/transport';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
 
 it('does not suspect nodes to which other nodes cannot connect', async () => {
@@ -54,3 +55,41 @@ it('nodes to which others cannot connect reach each other again after their rela
     });
   });
 }, 600_000);
+
+describe('two sets of nodes that only the bootstrap node connects', () => {
+  async function split(world: World): Promise<{ nodes: Node[]; left: Node[]; right: Node[] }> {
+    const nodes = await startCluster(world, 31);
+    await world.sleep(10_000);
+    const [left, right] = [nodes.slice(1, 16), nodes.slice(16)];
+    world.faults.partition(
+      left.map(({ host }) => host),
+      right.map(({ host }) => host),
+    );
+    // The blocked connections end after a minute. A set with few connections to the bootstrap node can then fall apart for a while.
+    await world.sleep(240_000);
+    return { nodes, left, right };
+  }
+
+  it('return to less than ten messages a second', { timeout: 600_000 }, () =>
+    eachSeed({ count: 2, long: 50 }, async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const { nodes } = await split(world);
+        const before = world.stats.packets;
+        await world.sleep(300_000);
+        expect((world.stats.packets - before) / nodes.length / 300).toBeLessThan(10);
+        expect(knowEachOther(nodes)).toBe(true);
+      });
+    }),
+  );
+
+  it('still remove the nodes of one set when all of them fail', { timeout: 600_000 }, () =>
+    eachSeed({ count: 2, long: 50 }, async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const { left, right } = await split(world);
+        for (const { host } of right) host.crash({ mode: 'powerLoss' });
+        const isClean = ({ discovery }: Node): boolean => discovery.catalog.size === left.length;
+        await world.until(() => left.every(isClean), { withinMs: 400_000, everyMs: 1_000 });
+      });
+    }),
+  );
+});

@@ -217,6 +217,7 @@ export class Overlay {
   /**
    * Returns the range for the number of connections. A client of many servers needs further ones. Otherwise it could only watch these servers,
    * like all other clients. A node that uses most of the network needs none, because all such nodes would dial the same few others.
+   * It keeps those that the others dial. Otherwise they would dial again and again.
    */
   #bounds(): { readonly wanted: number; readonly most: number } {
     const { count, used } = this.#options;
@@ -226,7 +227,7 @@ export class Overlay {
     const further = Math.min(DISCOVERY_ONLY_MIN, degree);
     return {
       wanted: Math.max(degree, servers + further),
-      most: Math.max(withMargin(degree), servers + withMargin(further)),
+      most: Math.max(withMargin(degree), inUse + withMargin(further)),
     };
   }
 

@@ -89,6 +89,26 @@ describe('the overlay', { timeout: 120_000 }, () => {
     });
   });
 
+  it('keeps the connections of an idle node to nodes that all use each other', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [idle, ...members] = (await settled(world, 25)) as [Node, ...Node[]];
+      const Held: Protocol<Uint8Array> = protocol({ name: 'test/held', codec: bytesCodec });
+      for (const { transport } of members) transport.accept(Held, () => {});
+      for (const [index, { transport }] of members.entries())
+        await Promise.all(
+          members.slice(0, index).map(({ discovery }) => transport.open(discovery.me.peer, Held)),
+        );
+      await world.sleep(30_000);
+      const seen = new Set<unknown>();
+      for (let second = 0; second < 60; second++) {
+        for (const { peer, openedAtMs } of idle.transport.connections.value.values())
+          seen.add(`${peer} ${openedAtMs}`);
+        await world.sleep(1_000);
+      }
+      expect(seen.size).toBeGreaterThanOrEqual(degreeFor(members.length));
+      expect(seen.size).toBeLessThan(members.length);
+    }));
+
   it('ends the idle links to a hung peer without waiting for the timeout of unused connections', async () => {
     await inWorld({ seed: 'hung hub' }, async (world) => {
       // The transport alone would need four minutes.

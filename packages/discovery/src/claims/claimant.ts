@@ -21,6 +21,8 @@ export const ANSWERS_PER_TURN = 8;
 /** Initial interval in ms between requests while a claim waits. It grows up to {@link SLOW_MS}. */
 const FAST_MS = 100;
 const SLOW_MS = 1_000;
+/** Longest interval in ms while all claims are free, and this node is not ready for any. It may be one of hundreds of readers that wait for a writer. */
+const UNREADY_MS = 60_000;
 /** Delay in ms before a change during a running request is sent. */
 const SOON_MS = 10;
 const GROWTH = 1.3;
@@ -118,10 +120,12 @@ export class Claimant {
     scope.spawn('claims', async (signal) => {
       const reply = await this.#ask(seeking, returned, signal);
       this.#isRunning = false;
-      const waitMs = this.#isAwaited ? SOON_MS : 'waitMs' in reply ? reply.waitMs : SLOW_MS;
+      const isIdle = ({ isReady, state }: OwnClaim): boolean => !isReady && state.kind === 'free';
+      const longestMs = this.#returned.size === 0 && waiting.every(isIdle) ? UNREADY_MS : SLOW_MS;
+      const waitMs = this.#isAwaited ? SOON_MS : 'waitMs' in reply ? reply.waitMs : longestMs;
       this.#isAwaited = false;
       this.#runAfter(Math.min(this.#pauseMs, waitMs));
-      this.#pauseMs = Math.min(SLOW_MS, GROWTH * this.#pauseMs);
+      this.#pauseMs = Math.min(longestMs, GROWTH * this.#pauseMs);
     });
   }
 

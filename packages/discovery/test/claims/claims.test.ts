@@ -4,6 +4,7 @@ import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { Arbiter } from '../../src/claims/arbiter.ts';
 import { ANSWERS_PER_TURN } from '../../src/claims/claimant.ts';
+import { claimProtocol } from '../../src/claims/messages.ts';
 import type { Claim, ClaimOptions, ClaimRecord, ClaimState, DiscoveryOptions } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../sim/cluster.ts';
 
@@ -50,6 +51,20 @@ async function race(world: World, nodes: readonly Claimant[], forMs = 4_000): Pr
 
 const kindsOf = (nodes: readonly Claimant[]): ClaimState['kind'][] =>
   nodes.map(({ claim }) => claim.state.kind);
+
+it('a node that is not ready asks less and less often, and at once when it is ready', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    await start(world, 'a', []);
+    const { claim, transport } = await start(world, 'b', ['a']);
+    claim.seek(false);
+    await world.sleep(300_000);
+    using open = vi.spyOn(transport, 'open');
+    await world.sleep(300_000);
+    expect(claim.state.kind).toBe('free');
+    expect(open.mock.calls.filter(([, { name }]) => name === claimProtocol.name).length).toBeOneOf([4, 5]);
+    claim.seek(true, true);
+    await world.until(() => claim.state.kind === 'granted', { withinMs: 100 });
+  }));
 
 describe('many claims of one node', () => {
   it('receive their answers over several turns of the event loop', () =>

@@ -266,7 +266,9 @@ class SwimDetector implements Detector {
       this.onGone(target);
     } else if (compareVersions(held, version) > 0) {
       // The peer has announced itself since the probe started, so the result no longer applies. It may have failed right afterwards.
-      if (reason === 'unreachable') this.#onFalseAlarm(run.plan);
+      // Any number of announcements can still be waiting for their verification when its process has ended.
+      if (isRefused) this.#probes.launch(target, reason);
+      else if (reason === 'unreachable') this.#onFalseAlarm(run.plan);
       else this.#probes.launch(target, reason === 'lost' ? 'unreachable' : reason);
     } else {
       this.#suspect(run, isRefused);
@@ -284,7 +286,7 @@ class SwimDetector implements Detector {
     if (isFirstHand && !this.#seemsCutOff(run) && this.#suspicions.markReported(target)) {
       this.#host.spread({ kind: 'suspect', peer: target, version, by: this.#host.self });
     }
-    this.#probeAgain(run);
+    this.#probeAgain(run, isRefused);
   }
 
   #reportSuspicion(peer: PeerId): void {
@@ -299,14 +301,14 @@ class SwimDetector implements Detector {
     return run.lacksAllNacks && run.plan.timeoutMs > this.#options.probeTimeoutMs;
   }
 
-  #probeAgain({ plan, startedAtMs }: ProbeRun): void {
+  #probeAgain({ plan, startedAtMs }: ProbeRun, isRefused: boolean): void {
     const { target, reason } = plan;
     const { lostSuspicionMs, probeTimeoutMs } = this.#options;
     const isLost = reason === 'lost' || reason === 'unreachable';
     const nextAtMs = startedAtMs + (isLost ? lostSuspicionMs / LOST_PROBES : 2 * probeTimeoutMs);
     this.#watch.after(Math.max(0, nextAtMs - this.#host.runtime.now()), () => {
       if (this.#suspicions.has(target)) this.#probes.launch(target, reason);
-      else if (reason === 'unreachable') this.#onFalseAlarm(plan);
+      else if (reason === 'unreachable' && !isRefused) this.#onFalseAlarm(plan);
     });
   }
 

@@ -90,6 +90,8 @@ export class Overlay {
   readonly #growing = new Set<PeerId>();
   readonly #failedAtMs = new Map<PeerId, number>();
   readonly #releasedAtMs = new Map<PeerId, number>();
+  /** The last peer that has announced itself after a failed dial. A firewall may divide the overlay, which stays divided unless nodes dial again. */
+  #outOfReach: PeerId | undefined;
   #isSettling = false;
   #nextCheck: Timer | undefined;
 
@@ -118,7 +120,10 @@ export class Overlay {
     this.#balance();
     scope.every(
       () => jitter(scope.runtime, LOOK_AFTER_MS, 0.3),
-      () => this.#probeRandomPeer(),
+      () => {
+        this.#dialOutOfReach();
+        this.#probeRandomPeer();
+      },
     );
   }
 
@@ -183,12 +188,14 @@ export class Overlay {
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */
   lost(peer: PeerId, addresses: readonly Address[]): void {
     this.#lost.add(peer, addresses);
+    // In a divided overlay, many peers can fail together with all of their neighbours.
+    if (this.#outOfReach !== undefined) this.#probeRandomPeer();
   }
 
   /** Handles a peer that is in the catalog, possibly again. */
   found(peer: PeerId): void {
     this.#lost.delete(peer);
-    this.#failedAtMs.delete(peer);
+    if (this.#failedAtMs.delete(peer)) this.#outOfReach = peer;
   }
 
   #balance(): void {
@@ -304,6 +311,14 @@ export class Overlay {
   #onUnreachable(peer: PeerId): void {
     const { transport, isKnown, onUnreachable } = this.#options;
     if (isKnown(peer) && !transport.connections.value.has(peer)) onUnreachable(peer);
+  }
+
+  #dialOutOfReach(): void {
+    const { transport, isKnown, isOverloaded } = this.#options;
+    const peer = this.#outOfReach;
+    if (peer === undefined || !isKnown(peer) || transport.connections.value.has(peer))
+      this.#outOfReach = undefined;
+    else if (!this.#dialling.has(peer) && !isOverloaded()) this.#dial(peer);
   }
 
   /**

@@ -2,7 +2,7 @@ import { textCodec } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { protocol } from '@mosaik/transport';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
 
 it('does not suspect nodes to which other nodes cannot connect', async () => {
@@ -57,17 +57,19 @@ it('nodes to which others cannot connect reach each other again after their rela
 }, 600_000);
 
 describe('two sets of nodes that only the bootstrap node connects', () => {
-  async function split(world: World): Promise<{ nodes: Node[]; left: Node[]; right: Node[] }> {
+  async function split(
+    world: World,
+  ): Promise<{ nodes: Node[]; left: Node[]; right: Node[]; heal: () => void }> {
     const nodes = await startCluster(world, 31);
     await world.sleep(10_000);
     const [left, right] = [nodes.slice(1, 16), nodes.slice(16)];
-    world.faults.partition(
+    const partition = world.faults.partition(
       left.map(({ host }) => host),
       right.map(({ host }) => host),
     );
     // The blocked connections end after a minute. A set with few connections to the bootstrap node can then fall apart for a while.
     await world.sleep(240_000);
-    return { nodes, left, right };
+    return { nodes, left, right, heal: () => partition.heal() };
   }
 
   it('return to less than ten messages a second', { timeout: 600_000 }, () =>
@@ -82,14 +84,50 @@ describe('two sets of nodes that only the bootstrap node connects', () => {
     }),
   );
 
+  it('connect to each other again when they can', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { left, right, heal } = await split(world);
+      heal();
+      await world.sleep(90_000);
+      const connected = left.flatMap(({ transport }) =>
+        right.filter(({ discovery }) => transport.connections.value.has(discovery.me.peer)),
+      );
+      expect(connected.length).toBeGreaterThan(10);
+    }));
+
   it('still remove the nodes of one set when all of them fail', { timeout: 600_000 }, () =>
     eachSeed({ count: 2, long: 50 }, async (seed) => {
       await inWorld({ seed }, async (world) => {
         const { left, right } = await split(world);
         for (const { host } of right) host.crash({ mode: 'powerLoss' });
         const isClean = ({ discovery }: Node): boolean => discovery.catalog.size === left.length;
-        await world.until(() => left.every(isClean), { withinMs: 400_000, everyMs: 1_000 });
+        // Most seeds need 15 s. A peer whose neighbours have all failed is only found by a random probe.
+        await world.until(() => left.every(isClean), { withinMs: 150_000, everyMs: 1_000 });
       });
     }),
   );
 });
+
+it('removes a killed node within 5 s although its last announcements are verified afterwards', () =>
+  eachSeed({ count: 10, long: 200 }, async (seed) => {
+    await inWorld({ seed }, async (world) => {
+      const [victim, ...others] = (await startCluster(world, 3)) as [Node, ...Node[]];
+      await world.sleep(10_000);
+      for (const { transport } of others) {
+        const verify = transport.verify.bind(transport);
+        let last: Promise<unknown> = Promise.resolve();
+        vi.spyOn(transport, 'verify').mockImplementation(async (...signed) => {
+          last = last.then(() => world.sleep(5 + 10 * world.runtime.random()));
+          await last;
+          return verify(...signed);
+        });
+      }
+      for (let count = 0; count < 20; count++) {
+        victim.discovery.addTags(`tag ${count}`);
+        await world.sleep(5);
+      }
+      victim.host.crash({ mode: 'kill' });
+      const isRemoved = ({ discovery }: Node): boolean => !discovery.catalog.has(victim.discovery.me.peer);
+      await world.until(() => others.every(isRemoved), { withinMs: 5_000, everyMs: 100 });
+    });
+  }));

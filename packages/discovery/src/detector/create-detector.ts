@@ -3,6 +3,7 @@ import { compareVersions, type EntryVersion } from '../entry/peer-entry.ts';
 import type { Detector, DetectorHost, DetectorOptions, Rumour, RumourOutcome } from './contract.ts';
 import { DialBudget } from './dial-budget.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
+import { FalseAlarms } from './false-alarms.ts';
 import { Health } from './health.ts';
 import { resolveDetectorOptions } from './options.ts';
 import { ProbePool } from './probe-pool.ts';
@@ -16,11 +17,6 @@ export { detectionBoundMs, detectorDefaults, nackAfterMs } from './options.ts';
 
 /** Number of probes within `lostSuspicionMs`. The process may have restarted, and the first probe may have used the old connection. */
 const LOST_PROBES = 4;
-/**
- * Time for which failed dials are ignored after an unreachable peer has proved to be running, in ms. A firewall may separate the two nodes,
- * and each suspicion and its refutation reach the whole network.
- */
-const IGNORES_DIALS_MS = 300_000;
 
 /**
  * Creates a failure detector based on SWIM (Das, Gupta, Motivala 2002) with the local health awareness of Lifeguard (Dadgar, Phillips,
@@ -51,11 +47,11 @@ class SwimDetector implements Detector {
   readonly #probes: ProbePool;
   readonly #suspicions: Suspicions;
   readonly #refuter: Refuter;
+  readonly #falseAlarms: FalseAlarms;
   /** Time at which a probe last found a peer alive. Invariant: contains only peers in the catalog. */
   readonly #aliveAtMs = new Map<PeerId, number>();
   /** Peers that will be probed because of a rumour. Invariant: contains only peers in the catalog. */
   readonly #rumoured = new Set<PeerId>();
-  #ignoresDialsUntilMs = Number.NEGATIVE_INFINITY;
   #isStarted = false;
 
   constructor(host: DetectorHost, options: DetectorOptions) {
@@ -74,6 +70,7 @@ class SwimDetector implements Detector {
       health,
       onExpire: (peer, version, isFirstHand) => this.#onExpire(peer, version, isFirstHand),
     });
+    this.#falseAlarms = new FalseAlarms(host);
     this.#dials = new DialBudget(host.runtime);
     this.#probes = new ProbePool({
       host,
@@ -151,8 +148,8 @@ class SwimDetector implements Detector {
   }
 
   onUnreachable(peer: PeerId): void {
-    const isIgnored = this.#host.runtime.now() < this.#ignoresDialsUntilMs;
-    if (this.#host.scope.isClosing || (isIgnored && this.#host.neighbours().length > 0)) return;
+    const isIgnored = this.#falseAlarms.suggestFirewall && this.#host.neighbours().length > 0;
+    if (this.#host.scope.isClosing || isIgnored) return;
     this.#watch.look();
     this.#probes.launchLost(peer, 'unreachable');
   }
@@ -266,10 +263,10 @@ class SwimDetector implements Detector {
       this.onGone(target);
     } else if (compareVersions(held, version) > 0) {
       // The peer has announced itself since the probe started, so the result no longer applies. It may have failed right afterwards.
-      // Any number of announcements can still be waiting for their verification when its process has ended.
-      if (isRefused) this.#probes.launch(target, reason);
-      else if (reason === 'unreachable') this.#onFalseAlarm(run.plan);
-      else this.#probes.launch(target, reason === 'lost' ? 'unreachable' : reason);
+      const isFalseAlarm = reason === 'unreachable' && !isRefused;
+      if (isFalseAlarm) this.#falseAlarms.add(run.plan);
+      if (!isFalseAlarm || !this.#falseAlarms.suggestFirewall)
+        this.#probes.launch(target, reason === 'lost' ? 'unreachable' : reason);
     } else {
       this.#suspect(run, isRefused);
     }
@@ -308,21 +305,14 @@ class SwimDetector implements Detector {
     const nextAtMs = startedAtMs + (isLost ? lostSuspicionMs / LOST_PROBES : 2 * probeTimeoutMs);
     this.#watch.after(Math.max(0, nextAtMs - this.#host.runtime.now()), () => {
       if (this.#suspicions.has(target)) this.#probes.launch(target, reason);
-      else if (reason === 'unreachable' && !isRefused) this.#onFalseAlarm(plan);
+      else if (reason === 'unreachable' && !isRefused) this.#falseAlarms.add(plan);
     });
-  }
-
-  /** Handles the end of the probes of an unreachable peer. If its process is still in the catalog, only this node cannot reach it. */
-  #onFalseAlarm({ target, version }: ProbePlan): void {
-    if (this.#host.versionOf(target)?.start === version.start)
-      this.#ignoresDialsUntilMs = this.#host.runtime.now() + IGNORES_DIALS_MS;
   }
 
   /** Declares a peer dead. `version` is that of the entry held when the probe started, so a rumour cannot affect which version is removed. */
   #onExpire(peer: PeerId, version: EntryVersion, isFirstHand: boolean): void {
     if (isFirstHand) this.#host.spread({ kind: 'dead', peer, version, by: this.#host.self });
-    // The neighbours of other peers may have failed as well.
-    this.#ignoresDialsUntilMs = Number.NEGATIVE_INFINITY;
+    this.#falseAlarms.onDeath();
     this.onGone(peer);
     this.#host.declareDead(peer, version);
     this.#host.report(peer, 'suspected');

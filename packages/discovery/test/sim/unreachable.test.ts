@@ -108,26 +108,34 @@ describe('two sets of nodes that only the bootstrap node connects', () => {
   );
 });
 
-it('removes a killed node within 5 s although its last announcements are verified afterwards', () =>
-  eachSeed({ count: 10, long: 200 }, async (seed) => {
-    await inWorld({ seed }, async (world) => {
-      const [victim, ...others] = (await startCluster(world, 3)) as [Node, ...Node[]];
-      await world.sleep(10_000);
-      for (const { transport } of others) {
-        const verify = transport.verify.bind(transport);
-        let last: Promise<unknown> = Promise.resolve();
-        vi.spyOn(transport, 'verify').mockImplementation(async (...signed) => {
-          last = last.then(() => world.sleep(5 + 10 * world.runtime.random()));
-          await last;
-          return verify(...signed);
-        });
-      }
-      for (let count = 0; count < 20; count++) {
-        victim.discovery.addTags(`tag ${count}`);
+it.each([
+  { dials: 'are refused', verifyMs: 10, withinMs: 5_000 },
+  { dials: 'time out', verifyMs: 250, withinMs: 15_000 },
+])(
+  'removes a killed node whose announcements are verified afterwards, if dials $dials',
+  ({ dials, verifyMs, withinMs }) =>
+    eachSeed({ count: 10, long: 200 }, async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const [victim, ...others] = (await startCluster(world, 3)) as [Node, ...Node[]];
+        await world.sleep(10_000);
+        for (const { transport } of others) {
+          const verify = transport.verify.bind(transport);
+          let last: Promise<unknown> = Promise.resolve();
+          vi.spyOn(transport, 'verify').mockImplementation(async (...signed) => {
+            last = last.then(() => world.sleep(verifyMs * (0.5 + world.runtime.random())));
+            await last;
+            return verify(...signed);
+          });
+        }
+        for (let count = 0; count < 20; count++) {
+          victim.discovery.addTags(`tag ${count}`);
+          await world.sleep(Math.min(20, verifyMs / 2));
+        }
+        victim.host.crash({ mode: 'kill' });
         await world.sleep(5);
-      }
-      victim.host.crash({ mode: 'kill' });
-      const isRemoved = ({ discovery }: Node): boolean => !discovery.catalog.has(victim.discovery.me.peer);
-      await world.until(() => others.every(isRemoved), { withinMs: 5_000, everyMs: 100 });
-    });
-  }));
+        if (dials === 'time out') world.faults.isolate(victim.host);
+        const isRemoved = ({ discovery }: Node): boolean => !discovery.catalog.has(victim.discovery.me.peer);
+        await world.until(() => others.every(isRemoved), { withinMs, everyMs: 100 });
+      });
+    }),
+);

@@ -1,0 +1,50 @@
+import type { DetectorHost } from './contract.ts';
+import type { ProbePlan } from './probe-run.ts';
+
+/** Time for which a silent peer must stay in the catalog to count as running, in ms. Announcements can be verified after their process has ended. */
+const PROOF_MS = 15_000;
+/** Time after the last false alarm for which a firewall is assumed, in ms. */
+const FIREWALL_MS = 300_000;
+
+/**
+ * Notices that running peers do not answer dials, as if a firewall dropped them. The detector then stops suspecting such peers, because each
+ * suspicion and its refutation reach the whole network.
+ */
+export class FalseAlarms {
+  readonly #host: DetectorHost;
+  /** The first of the recent false alarms. */
+  #first: { readonly plan: ProbePlan; readonly atMs: number } | undefined;
+  #lastAtMs = Number.NEGATIVE_INFINITY;
+  #isProven = false;
+
+  constructor(host: DetectorHost) {
+    this.#host = host;
+  }
+
+  get suggestFirewall(): boolean {
+    return this.#isProven && this.#host.runtime.now() - this.#lastAtMs < FIREWALL_MS;
+  }
+
+  /** Records that the target of a failed probe has announced itself. Ignored if it has left or restarted. */
+  add(plan: ProbePlan): void {
+    if (!this.#isListed(plan)) return;
+    const atMs = this.#host.runtime.now();
+    if (
+      this.#first === undefined ||
+      !this.#isListed(this.#first.plan) ||
+      atMs - this.#lastAtMs > 2 * FIREWALL_MS
+    )
+      this.#first = { plan, atMs };
+    this.#lastAtMs = atMs;
+    this.#isProven = atMs - this.#first.atMs >= PROOF_MS;
+  }
+
+  /** Handles the death of a peer. The neighbours of other peers may have failed as well, so failed dials count until the next false alarm. */
+  onDeath(): void {
+    this.#isProven = false;
+  }
+
+  #isListed({ target, version }: ProbePlan): boolean {
+    return this.#host.versionOf(target)?.start === version.start;
+  }
+}

@@ -22,9 +22,6 @@ const NO_DATASTORE = 'only the peer store of libp2p uses its datastore, and mosa
 const NO_METRICS = 'mosaik passes no metrics to libp2p';
 const NO_AUTONAT = 'mosaik has its own check whether a node is reachable';
 
-/** libp2p has a dial queue, which mosaik uses only for these addresses. */
-const NO_DNSADDR = 'a browser tab cannot look up dnsaddr addresses without a public DNS server';
-
 /** Types of Protocol Buffers that the messages of keys and of Noise do not contain. */
 const UNUSED_NUMBERS = [
   ...['sint32', 'fixed32', 'sfixed32', 'float', 'double'],
@@ -190,7 +187,7 @@ export const UNUSED: readonly UnusedCode[] = [
     ],
     // No service discovers or routes peers.
     pattern:
-      /^( +)(components\.events\.addEventListener\('peer:update'|\(init\.peerDiscovery |if \(service\[\w+Symbol\]|#onDiscoveryPeer\().*?^\1\}(\);)?/gms,
+      /^ {8}\/\/ Peer routers.*?new RandomWalk.*?;|^( +)(components\.events\.addEventListener\('peer:update'|\(init\.peerDiscovery |if \(service\[\w+Symbol\]|#onDiscoveryPeer\().*?^\1\}(\);)?/gms,
     onlyInBrowsers: true,
     reason: 'mosaik uses its own connections',
   },
@@ -223,21 +220,9 @@ export const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik connects again by itself',
   },
   {
-    module: 'libp2p/dist/src/connection-manager/connection-pruner.js',
-    replacement: 'export class ConnectionPruner { maybePruneConnections() {} }',
-    onlyInBrowsers: true,
-    reason: 'libp2p closes only connections without streams, and each connection of mosaik has one',
-  },
-  {
     module: 'libp2p/dist/src/connection-monitor.js',
     names: ['constructor', 'start'],
     reason: 'mosaik has its own detection of dead connections',
-  },
-  {
-    module: 'libp2p/dist/src/connection-manager/dial-queue.js',
-    replacement: 'export class DialQueue {}',
-    onlyInBrowsers: true,
-    reason: NO_DNSADDR,
   },
   {
     module: 'libp2p/dist/src/connection-manager/index.js',
@@ -246,10 +231,11 @@ export const UNUSED: readonly UnusedCode[] = [
       ...['getDialQueue', 'closeConnections', 'setMaxConnections'],
     ],
     // mosaik passes no metrics to libp2p, no lists of addresses to allow or deny, and no limit for each host.
+    // A tab has no RSA keys. libp2p closes only connections without streams, and each connection of mosaik has one.
     pattern:
-      /^ {8}(this\.metrics\?\.registerMetricGroup\(.*?^ {8}\}\);|\/\/ check deny list.*?(?=\/\/ check pending)|if \(isNetworkAddress\(.*?^ {8}\})/gms,
+      /^ {8}(this\.metrics\?\.registerMetricGroup\(.*?^ {8}\}\);|\/\/ check deny list.*?(?=\/\/ check pending)|if \((isNetworkAddress\(|peerId\.publicKey ).*?^ {8}\}|this\.(allow|deny) = .*?;|\/\/ controls individual peers.*?(?=^ {4}\}))/gms,
     onlyInBrowsers: true,
-    reason: NO_DNSADDR,
+    reason: 'mosaik uses the dial queue only for dnsaddr addresses, which a browser tab cannot look up',
   },
   {
     module: 'libp2p/dist/src/transport-manager.js',
@@ -268,12 +254,6 @@ export const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik removes no transports and no listeners',
   },
   {
-    module: 'libp2p/dist/src/connection-manager/resolvers/dnsaddr.js',
-    names: ['resolve', 'getDNS'],
-    onlyInBrowsers: true,
-    reason: NO_DNSADDR,
-  },
-  {
     module: 'libp2p/dist/src/config/connection-gater.browser.js',
     replacement: 'export const connectionGater = (gater = {}) => gater;',
     onlyInBrowsers: true,
@@ -284,16 +264,6 @@ export const UNUSED: readonly UnusedCode[] = [
     names: ['multiaddrToIpNet'],
     reason: 'mosaik passes no lists of addresses to allow or deny',
   },
-  ...Object.entries({
-    'content-routing': 'CompoundContentRouting',
-    'peer-routing': 'DefaultPeerRouting',
-    'random-walk': 'RandomWalk',
-  }).map(([file, name]) => ({
-    module: `libp2p/dist/src/${file}.js`,
-    replacement: `export class ${name} {}`,
-    onlyInBrowsers: true,
-    reason: NO_ROUTERS,
-  })),
   {
     module: 'libp2p/dist/src/content-routing.js',
     names: ['findProviders', 'provide', 'cancelReprovide', 'put', 'get'],
@@ -338,12 +308,6 @@ export const UNUSED: readonly UnusedCode[] = [
     names: ['toNumber', 'toBigInt', 'toString', 'zzEncode', 'zzDecode', 'fromBigInt', 'from'],
     onlyInBrowsers: true,
     reason: NO_NUMBERS,
-  },
-  {
-    module: '@libp2p/utils/dist/src/rate-limiter.js',
-    replacement: 'export class RateLimiter { consume() {} }',
-    onlyInBrowsers: true,
-    reason: 'mosaik limits inbound connections itself, and turns off the limit of libp2p',
   },
   ...['base2', 'base8', 'base256emoji'].map((base) => ({
     module: `multiformats/dist/src/bases/${base}.js`,

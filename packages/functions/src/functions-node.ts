@@ -135,7 +135,14 @@ export class FunctionsNode extends Closable implements Functions {
     const advertised = this.#options.discovery.advertise({ kind: 'function', id, name });
     const scope = this.#scope.child(`handler ${shortId(id)}`);
     const rules = [...definition.callersNeed, ...settings.ticketRules];
-    const tickets = this.#options.discovery.checkTickets(rules, () => handler.reviewCallers());
+    const verify = (peer: PeerId): void => {
+      const caller = this.#lookUp(peer);
+      if (caller !== undefined) tickets.refusalOf(caller);
+    };
+    // The review then finds the answers in the cache.
+    const review = (): void =>
+      void tickets.inSlices(handler.activeCallers, verify).then(() => handler.reviewCallers());
+    const tickets = this.#options.discovery.checkTickets(rules, review);
     scope.onClose(() => tickets[Symbol.dispose]());
     const handler: HandlerNode = new HandlerNode({
       definition,

@@ -1,4 +1,4 @@
-import { abortable, type PeerId, type Scope, setNewest, type TurnBudget } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, setNewest, TurnBudget } from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
 import { noTicketOf, TICKET_EXPIRED } from './refusal.ts';
@@ -9,6 +9,9 @@ const GRANTS_MAX = 16_384;
 
 /** Number of idle peers that are checked at a time after `recheck`. More could overload a service that the rules ask. */
 const RECHECKS_AT_ONCE = 4;
+
+/** Time after which a review no longer pauses, in ms. Access must end soon, also on a busy event loop. */
+const PAUSES_MS = 250;
 
 /** Delay before an expired ticket is checked again, in ms. Its timer also detects a clock that is set back. */
 const EXPIRED_REVIEW_MS = 24 * 3_600_000;
@@ -30,6 +33,11 @@ export interface TicketCheck extends Disposable {
    * {@link TICKET_PENDING} as a refusal: a peer that keeps changing its tickets is only awaited for a few seconds.
    */
   settled(peer: PeerId): Promise<void>;
+  /**
+   * Calls `each` for all items, and lets other events run between them for up to 250 ms. Use it to check many peers in `onChange`, because the
+   * rules verify each signature again after `recheck`.
+   */
+  inSlices<T>(items: readonly T[], each: (item: T) => void): Promise<void>;
 }
 
 /** A set of rules with its answers. */
@@ -109,6 +117,12 @@ export class PeerTicketCheck implements TicketCheck {
       pending = info && this.#pending(info);
       await pending;
     } while (pending !== undefined && !this.#isDisposed && scope.runtime.now() < untilMs);
+  }
+
+  inSlices<T>(items: readonly T[], each: (item: T) => void): Promise<void> {
+    const { runtime } = this.#options.scope;
+    const untilMs = runtime.now() + PAUSES_MS;
+    return new TurnBudget(runtime).forEach(items, each, () => runtime.now() < untilMs);
   }
 
   uses(rules: TicketRules): boolean {

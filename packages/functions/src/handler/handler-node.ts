@@ -137,6 +137,11 @@ export class HandlerNode extends Closable implements Handler {
       this.#refuse(call, FunctionCode.Overloaded, QUEUE_FULL);
   }
 
+  /** The nodes whose calls run or wait. */
+  get activeCallers(): readonly PeerId[] {
+    return [...new Set(this.#calls.values().map(({ received }) => received.peer))];
+  }
+
   /** Ends the calls of nodes whose tickets are no longer valid. */
   reviewCallers(): void {
     const { tickets, lookUp } = this.#options;

@@ -3,10 +3,10 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type PeerInfo, type TicketRules, ticketRules } from '@mosaik/discovery';
 import { uniqueId } from '@mosaik/primitives';
-import type { World } from '@mosaik/testing';
+import { type World, workPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { fn } from '../../src/index.ts';
-import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+import { inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 
 const Read = fn<number, number>('read');
 
@@ -196,4 +196,33 @@ it('a call that one handler refuses waits for the ticket check of another one', 
       peer !== slow.discovery.me.peer || world.sleep(2_000).then(() => true);
     const rules = ticketRules({ signature: 'region', class: uniqueId('region'), isValid });
     expect(await caller.functions.caller(Read, { ticketRules: rules })(0)).toBe(2);
+  }));
+
+it('a handler lets other events run while it verifies the tickets of many callers again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { server } = await startNodes(world, 'server');
+    let verify = (): boolean => true;
+    const rules = ticketRules({ signature: 'pass', class: uniqueId('pass'), isValid: () => verify() });
+    let running = 0;
+    const run = (): Promise<number> => {
+      running++;
+      return new Promise(() => {});
+    };
+    server.functions.handler(Read, run, { ticketRules: rules, maxConcurrent: 100 });
+    const calls: Promise<unknown>[] = [];
+    for (let index = 0; index < 40; index++) {
+      const node = await startNode(world, world.host(`caller${index}`));
+      giveTicket(node, 'pass', 3_600_000);
+      calls.push(node.functions.caller(Read, { timeoutMs: 600_000 })(0).catch(String));
+    }
+    await world.until(() => running === 40);
+    const work = workPerTurn(server.host.runtime, 0.5);
+    verify = () => {
+      work.count();
+      return false;
+    };
+    rules.recheck();
+    const outcomes = await Promise.race([Promise.all(calls), world.sleep(100)]);
+    expect(outcomes).toEqual(Array(40).fill(expect.stringContaining('ticket')));
+    expect(work.max).toBeLessThan(40);
   }));

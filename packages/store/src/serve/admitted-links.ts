@@ -96,8 +96,8 @@ export class AdmittedLinks {
   ticketsOf(guarded: Guarded): TicketCheck {
     const known = this.#tickets.get(guarded);
     if (known !== undefined) return known;
-    const check = this.#options.discovery.checkTickets(guarded.ticketRules, () => {
-      for (const link of this.#byGuarded.get(guarded) ?? []) this.#reconsider(link);
+    const check: TicketCheck = this.#options.discovery.checkTickets(guarded.ticketRules, () => {
+      void check.inSlices([...(this.#byGuarded.get(guarded) ?? [])], (link) => this.#reconsider(link));
     });
     this.#tickets.set(guarded, check);
     return check;

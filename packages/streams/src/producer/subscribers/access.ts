@@ -1,10 +1,7 @@
 import type { Discovery, PeerInfo, TicketCheck, TicketRules } from '@mosaik/discovery';
-import { type PeerId, type Scope, TurnBudget } from '@mosaik/primitives';
+import type { PeerId, Scope } from '@mosaik/primitives';
 import { isSame } from '../../conditions/peer-condition.ts';
 import { safeCall } from '../../safe-callback.ts';
-
-/** Time after which a review no longer pauses, in ms. Access must end soon, also on a busy event loop. */
-const PAUSES_MS = 250;
 
 interface AccessOptions<Consumer> {
   readonly scope: Scope;
@@ -54,15 +51,12 @@ export class Access<Consumer extends { info: PeerInfo }> {
     if (isChanged) onChange();
   };
 
-  /** Works in slices, because the rules verify each signature again after `recheck`. */
   #reviewTickets(): void {
-    const { scope, consumers, disconnect } = this.#options;
-    const untilMs = scope.runtime.now() + PAUSES_MS;
-    const review = (consumer: Consumer): void => {
+    const { consumers, disconnect } = this.#options;
+    void this.tickets.inSlices(consumers(), (consumer) => {
       const reason = this.tickets.refusalOf(this.#infoOf(consumer));
       if (reason !== undefined) disconnect(consumer, reason);
-    };
-    void new TurnBudget(scope.runtime).forEach(consumers(), review, () => scope.runtime.now() < untilMs);
+    });
   }
 
   /** A consumer may be missing from the catalog for a while. Its tickets expire nevertheless. */

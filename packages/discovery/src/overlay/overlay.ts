@@ -20,9 +20,9 @@ const EXCESS = 1.5;
 const DISCOVERY_ONLY_MIN = 4;
 /** Number of relayed connections that a node dials for discovery. They cost their relays much, but a node needs other clocks to check its own. */
 const RELAYED_MAX = 2;
-/** Number of direct connections that a node wants once it has {@link RELAYED_MAX} relayed ones. With more, all clients would compete for the connections of a few servers. */
+/** Number of direct connections that a node wants even if it has enough relayed ones. Its relays are among them. With more, all clients would compete for the connections of a few servers. */
 const DIRECT_MIN = 2;
-/** Time for which a node with {@link RELAYED_MAX} relayed connections does not dial a peer again after either side has closed their connection as superfluous. */
+/** Time for which a node with enough relayed connections does not dial a peer again after either side has closed their connection as superfluous. */
 const RELEASED_MS = 600_000;
 /** Share of the excess that is closed at once. A bootstrap node has to close connections as fast as new nodes arrive. */
 const PRUNED_SHARE = 1 / 8;
@@ -182,7 +182,9 @@ export class Overlay {
 
   /** Records that this node or the peer closes their connection because it has too many. */
   released(peer: PeerId): void {
-    if (!this.#mayDialRelayed()) this.#releasedAtMs.set(peer, this.#options.scope.runtime.now());
+    const { transport, scope } = this.#options;
+    const hasRelayed = transport.connections.value.values().some(({ relay }) => relay !== undefined);
+    if (hasRelayed || !this.#mayDialRelayed()) this.#releasedAtMs.set(peer, scope.runtime.now());
   }
 
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */
@@ -204,9 +206,10 @@ export class Overlay {
     const { wanted, most } = this.#bounds();
     this.#bootstrap.wake();
     this.#forgetFailures();
-    const mayDialRelayed = this.#mayDialRelayed();
+    const missingOfAny = Math.min(wanted, count()) - connected.size - this.#dialling.size;
+    const mayDialRelayed = missingOfAny > 0 && this.#mayDialRelayed();
     const missing = mayDialRelayed
-      ? Math.min(wanted, count()) - connected.size - this.#dialling.size
+      ? missingOfAny
       : Math.min(wanted, DIRECT_MIN) -
         [...connected.values()].filter(({ relay }) => relay === undefined).length -
         this.#growing.size;

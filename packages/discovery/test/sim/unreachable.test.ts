@@ -17,7 +17,7 @@ it('does not suspect nodes to which other nodes cannot connect', async () => {
       }
       nodes.push(...hidden);
       const hasRelays = ({ transport }: Node): boolean => transport.local.addresses.value.length === 2;
-      await world.until(() => hidden.every(hasRelays), { withinMs: 180_000 });
+      await world.until(() => hidden.every(hasRelays), { withinMs: 30_000 });
       await world.sleep(1_000);
       const versions = (): number[] => hidden.map(({ discovery }) => discovery.me.version.update);
       const before = versions();
@@ -28,6 +28,18 @@ it('does not suspect nodes to which other nodes cannot connect', async () => {
     });
   });
 }, 600_000);
+
+it('a node whose neighbours have dialled it through its first relay also gets a second one', () =>
+  inWorld({ seed: 1496957068 }, async (world) => {
+    await startCluster(world, 5, { degree: 2 });
+    const hidden: Node[] = [];
+    for (const name of ['a', 'b', 'c'])
+      hidden.push(
+        await startNode(world.host(name, { isReachable: false }), { bootstrap: ['sim://n0'], degree: 2 }),
+      );
+    await world.sleep(5_000);
+    expect(hidden.map(({ transport }) => transport.local.reachability.relays?.length)).toEqual([2, 2, 2]);
+  }));
 
 const Greetings = protocol<string>({ name: 'greetings', codec: textCodec });
 

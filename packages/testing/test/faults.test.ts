@@ -165,6 +165,21 @@ describe('a one-way cut', () => {
   });
 });
 
+it('a refusing firewall fails new connections of one direction at once, until it is healed', async () => {
+  const world = createWorld({ seed: 1 });
+  await world.run(async () => {
+    const [a, b] = nodesOf(world, 'a', 'b') as [Node, Node];
+    const firewall = world.faults.refuse(a.host, b.host);
+    await expect(a.transport.connect('sim://b')).rejects.toThrow('refused');
+    expect(world.now).toBeLessThan(10);
+    await expect(b.transport.connect('sim://a')).resolves.toBeDefined();
+    firewall.heal();
+    const [c] = nodesOf(world, 'c') as [Node];
+    world.faults.refuse(a.host, c.host).heal();
+    await expect(a.transport.connect('sim://c')).resolves.toBeDefined();
+  });
+});
+
 describe('slowness', () => {
   it('adds latency and limits the rate in both directions while it lasts', async () => {
     const world = createWorld({ seed: 1, network: { latencyMs: 1, jitterMs: 0 } });

@@ -5,6 +5,7 @@ import {
   oneWay,
   partition,
   type Region,
+  refusal,
   type Slowness,
   shareOfPackets,
   slower,
@@ -56,6 +57,8 @@ export interface Faults {
   isolate(...hosts: readonly PathEnd[]): Fault;
   /** Blocks packets from `from` to `to`, but not in the opposite direction. */
   oneWay(from: PathEnd | readonly PathEnd[], to: PathEnd | readonly PathEnd[]): Fault;
+  /** Refuses new connections from `from` to `to` at once, as a firewall that rejects them does. Open connections continue. */
+  refuse(from: PathEnd | readonly PathEnd[], to: PathEnd | readonly PathEnd[]): Fault;
   /** Slows the connections between two hosts or groups of hosts, in both directions. */
   slow(a: PathEnd | readonly PathEnd[], b: PathEnd | readonly PathEnd[], by: Slowness): Fault;
   /** Delays a share of the packets. */
@@ -98,6 +101,10 @@ class FaultBoard implements Faults {
 
   oneWay(from: PathEnd | readonly PathEnd[], to: PathEnd | readonly PathEnd[]): Fault {
     return this.add(oneWay(regionOf(from), regionOf(to)));
+  }
+
+  refuse(from: PathEnd | readonly PathEnd[], to: PathEnd | readonly PathEnd[]): Fault {
+    return this.add(refusal(regionOf(from), regionOf(to)));
   }
 
   slow(a: PathEnd | readonly PathEnd[], b: PathEnd | readonly PathEnd[], by: Slowness): Fault {

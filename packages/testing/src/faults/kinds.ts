@@ -42,6 +42,16 @@ export function oneWay(blockedFrom: Region, blockedTo: Region): Rule {
   };
 }
 
+/** Refuses new connections in one direction. */
+export function refusal(refusedFrom: Region, refusedTo: Region): Rule {
+  return {
+    stage: 'partition',
+    refine(path, from, to) {
+      if (from !== to && refusedFrom.has(from) && refusedTo.has(to)) path.refused = true;
+    },
+  };
+}
+
 /** Slows paths between two regions, in both directions. */
 export function slower(a: Region, b: Region, by: Slowness): Rule {
   return {

@@ -112,7 +112,7 @@ class DialHandshake {
     const { machine, target } = this.#options;
     if (!machine.isPowered || !(machine.isReachable || this.#context.isRelayed)) return;
     const listener = machine.listeners.get(target.address.port);
-    if (listener === undefined) {
+    if (listener === undefined || this.#there.path.refused) {
       this.#transmit(this.#back, this.#self.process, () => this.#fail('connection refused', 'refused'));
       return;
     }

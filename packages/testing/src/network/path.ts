@@ -2,6 +2,8 @@
 export interface Path {
   /** Whether packets are held back. They are delivered later, as TCP would send them again. */
   blocked: boolean;
+  /** Whether new connections are refused, as if no process listened. */
+  refused: boolean;
   /** Latency in ms. */
   latencyMs: number;
   /** Maximum additional latency in ms, drawn for each packet. */
@@ -52,6 +54,6 @@ const LOOPBACK: PathOptions = { latencyMs: 0.02, jitterMs: 0.01, bytesPerSecond:
 export function basePath(options: SimulatedNetworkOptions, from: PathEnd, to: PathEnd): Path {
   const own = typeof options === 'function' ? options(from, to) : options;
   const { latencyMs = 1, jitterMs = 0.2, bytesPerSecond = 125e6, linkStallMs } = from === to ? LOOPBACK : own;
-  const faults = { blocked: false, delays: [], connectionLossesPerMinute: 0 };
+  const faults = { blocked: false, refused: false, delays: [], connectionLossesPerMinute: 0 };
   return { ...faults, latencyMs, jitterMs, bytesPerSecond, linkStallMs };
 }

@@ -19,6 +19,7 @@ export class RelayedRoute implements Line {
     const [a, b] = [this.#first.path, this.#second.path];
     return {
       blocked: a.blocked || b.blocked,
+      refused: false,
       latencyMs: a.latencyMs + b.latencyMs,
       jitterMs: a.jitterMs + b.jitterMs,
       bytesPerSecond: Math.min(a.bytesPerSecond, b.bytesPerSecond),

@@ -17,6 +17,8 @@ export { detectionBoundMs, detectorDefaults, nackAfterMs } from './options.ts';
 
 /** Number of probes within `lostSuspicionMs`. The process may have restarted, and the first probe may have used the old connection. */
 const LOST_PROBES = 4;
+/** Longest interval between the probes of a lost peer that announces itself but does not answer, as a multiple of `lostSuspicionMs`. */
+const RECHECK_FACTOR_MAX = 8;
 
 /**
  * Creates a failure detector based on SWIM (Das, Gupta, Motivala 2002) with the local health awareness of Lifeguard (Dadgar, Phillips,
@@ -145,6 +147,7 @@ class SwimDetector implements Detector {
     if (this.#host.scope.isClosing) return;
     this.#watch.look();
     this.#probes.launchLost(peer, 'lost');
+    this.#recheck(peer, this.#host.runtime.now());
   }
 
   onUnreachable(peer: PeerId): void {
@@ -202,7 +205,20 @@ class SwimDetector implements Detector {
   /** The neighbours that are probed in each interval. */
   #probed(): readonly PeerId[] {
     const watched = this.#watched.among(this.#host.watchable());
-    return this.#suspicions.isCalm || this.isOverloaded ? watched : this.#host.neighbours();
+    if (!this.#suspicions.isCalm && !this.isOverloaded) return this.#host.neighbours();
+    const { bridge } = this.#falseAlarms;
+    if (bridge === undefined) return watched;
+    return this.#host.neighbours().filter((peer) => peer === bridge || watched.includes(peer));
+  }
+
+  /** Probes a lost peer at growing intervals until it answers. Announcements end a suspicion, but can be verified after their process has ended. */
+  #recheck(peer: PeerId, lostAtMs: number, factor = 1): void {
+    this.#watch.after(factor * this.#options.lostSuspicionMs, () => {
+      const hasAnswered = (this.#aliveAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) >= lostAtMs;
+      if (hasAnswered || this.#host.versionOf(peer) === undefined) return;
+      if (!this.#suspicions.has(peer)) this.#probes.launch(peer, 'unreachable');
+      if (factor < RECHECK_FACTOR_MAX) this.#recheck(peer, lostAtMs, 2 * factor);
+    });
   }
 
   #mayProbe(peer: PeerId, reason: ProbeReason): boolean {
@@ -249,6 +265,7 @@ class SwimDetector implements Detector {
     // A late answer, or one that only a helper received, suggests a problem of this node rather than of the peer.
     if (outcome.kind === 'answered' && !outcome.isLate) this.#health.recover();
     else this.#health.recordMiss();
+    if (outcome.kind === 'reached' && reason === 'unreachable') this.#falseAlarms.onReachedBy(outcome.helper);
     this.#aliveAtMs.set(target, this.#host.runtime.now());
     this.#suspicions.clear(target);
     if (this.#health.factor < factor) this.#suspicions.review();
@@ -263,7 +280,7 @@ class SwimDetector implements Detector {
       this.onGone(target);
     } else if (compareVersions(held, version) > 0) {
       // The peer has announced itself since the probe started, so the result no longer applies. It may have failed right afterwards.
-      const isFalseAlarm = reason === 'unreachable' && !isRefused;
+      const isFalseAlarm = reason === 'unreachable';
       if (isFalseAlarm) this.#falseAlarms.add(run.plan);
       if (!isFalseAlarm || !this.#falseAlarms.suggestFirewall)
         this.#probes.launch(target, reason === 'lost' ? 'unreachable' : reason);
@@ -283,7 +300,7 @@ class SwimDetector implements Detector {
     if (isFirstHand && !this.#seemsCutOff(run) && this.#suspicions.markReported(target)) {
       this.#host.spread({ kind: 'suspect', peer: target, version, by: this.#host.self });
     }
-    this.#probeAgain(run, isRefused);
+    this.#probeAgain(run);
   }
 
   #reportSuspicion(peer: PeerId): void {
@@ -298,14 +315,14 @@ class SwimDetector implements Detector {
     return run.lacksAllNacks && run.plan.timeoutMs > this.#options.probeTimeoutMs;
   }
 
-  #probeAgain({ plan, startedAtMs }: ProbeRun, isRefused: boolean): void {
+  #probeAgain({ plan, startedAtMs }: ProbeRun): void {
     const { target, reason } = plan;
     const { lostSuspicionMs, probeTimeoutMs } = this.#options;
     const isLost = reason === 'lost' || reason === 'unreachable';
     const nextAtMs = startedAtMs + (isLost ? lostSuspicionMs / LOST_PROBES : 2 * probeTimeoutMs);
     this.#watch.after(Math.max(0, nextAtMs - this.#host.runtime.now()), () => {
       if (this.#suspicions.has(target)) this.#probes.launch(target, reason);
-      else if (reason === 'unreachable' && !isRefused) this.#falseAlarms.add(plan);
+      else if (reason === 'unreachable') this.#falseAlarms.add(plan);
     });
   }
 

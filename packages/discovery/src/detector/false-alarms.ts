@@ -1,3 +1,4 @@
+import type { PeerId } from '@mosaik/primitives';
 import type { DetectorHost } from './contract.ts';
 import type { ProbePlan } from './probe-run.ts';
 
@@ -7,7 +8,7 @@ const PROOF_MS = 15_000;
 const FIREWALL_MS = 300_000;
 
 /**
- * Notices that running peers do not answer dials, as if a firewall dropped them. The detector then stops suspecting such peers, because each
+ * Notices that running peers do not answer dials, as if a firewall dropped or rejected them. The detector then stops suspecting such peers, because each
  * suspicion and its refutation reach the whole network.
  */
 export class FalseAlarms {
@@ -16,6 +17,7 @@ export class FalseAlarms {
   #first: { readonly plan: ProbePlan; readonly atMs: number } | undefined;
   #lastAtMs = Number.NEGATIVE_INFINITY;
   #isProven = false;
+  #bridge: PeerId | undefined;
 
   constructor(host: DetectorHost) {
     this.#host = host;
@@ -23,6 +25,16 @@ export class FalseAlarms {
 
   get suggestFirewall(): boolean {
     return this.#isProven && this.#host.runtime.now() - this.#lastAtMs < FIREWALL_MS;
+  }
+
+  /** A node that reaches both sides of the firewall. It must be probed, because the nodes that watch it may all be on the other side. */
+  get bridge(): PeerId | undefined {
+    return this.suggestFirewall ? this.#bridge : undefined;
+  }
+
+  /** Records that a helper has reached a peer that this node could not dial. */
+  onReachedBy(helper: PeerId): void {
+    this.#bridge = helper;
   }
 
   /** Records that the target of a failed probe has announced itself. Ignored if it has left or restarted. */

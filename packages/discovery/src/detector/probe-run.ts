@@ -12,7 +12,7 @@ export type ProbeOutcome =
   /** The peer answered this node. The answer is late when helpers had already been asked. */
   | { readonly kind: 'answered'; readonly isLate: boolean }
   /** The peer answered only a helper. */
-  | { readonly kind: 'reached' }
+  | { readonly kind: 'reached'; readonly helper: PeerId }
   /** The peer did not answer. `isRefused` means that its process has ended, because a new connection was refused. */
   | { readonly kind: 'silent'; readonly isRefused: boolean };
 
@@ -133,17 +133,17 @@ export class ProbeRun {
     for (const helper of helpers) {
       this.#ask(
         async () => this.#host.pingThrough(helper, target, signal),
-        (isAlive) => this.#onHelper(isAlive),
+        (isAlive) => this.#onHelper(helper, isAlive),
         () => this.#onHelperSilent(),
       );
     }
     this.#endIfHopeless();
   }
 
-  #onHelper(isAlive: boolean): void {
+  #onHelper(helper: PeerId, isAlive: boolean): void {
     this.#helpersOpen--;
     this.#hasNack ||= !isAlive;
-    if (isAlive) this.#end({ kind: 'reached' });
+    if (isAlive) this.#end({ kind: 'reached', helper });
     else this.#endIfHopeless();
   }
 

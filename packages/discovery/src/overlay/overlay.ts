@@ -197,7 +197,7 @@ export class Overlay {
   /** Handles a peer that is in the catalog, possibly again. */
   found(peer: PeerId): void {
     this.#lost.delete(peer);
-    if (this.#failedAtMs.delete(peer)) this.#outOfReach = peer;
+    if (this.#failedAtMs.has(peer)) this.#outOfReach = peer;
   }
 
   #balance(): void {

@@ -120,15 +120,53 @@ describe('two sets of nodes that only the bootstrap node connects', () => {
   );
 });
 
+describe('two small sets of nodes behind a firewall that rejects connections', () => {
+  async function start(world: World): Promise<Node[]> {
+    const hosts = Array.from({ length: 16 }, (_, index) => world.host(`n${index}`));
+    const [left, right] = [hosts.slice(1, 8), hosts.slice(8)];
+    world.faults.refuse(left, right);
+    world.faults.refuse(right, left);
+    const nodes: Node[] = [];
+    for (const host of hosts)
+      nodes.push(await startNode(host, { bootstrap: host === hosts[0] ? [] : ['sim://n0'] }));
+    await world.sleep(70_000);
+    return nodes;
+  }
+
+  it('stop suspecting each other', { timeout: 600_000 }, () =>
+    eachSeed({ count: 2, long: 50 }, async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const nodes = await start(world);
+        const before = world.stats.packets;
+        await world.sleep(60_000);
+        expect((world.stats.packets - before) / nodes.length / 60).toBeLessThan(15);
+        expect(knowEachOther(nodes)).toBe(true);
+      });
+    }),
+  );
+
+  it('both remove the node that connects them when it loses power', { timeout: 600_000 }, () =>
+    eachSeed({ count: 6, long: 50 }, async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const [bridge, ...others] = (await start(world)) as [Node, ...Node[]];
+        bridge.host.crash({ mode: 'powerLoss' });
+        const isRemoved = ({ discovery }: Node): boolean => !discovery.catalog.has(bridge.discovery.me.peer);
+        await world.until(() => others.every(isRemoved), { withinMs: 10_000, everyMs: 100 });
+      });
+    }),
+  );
+});
+
 it.each([
-  { dials: 'are refused', verifyMs: 10, withinMs: 5_000 },
-  { dials: 'time out', verifyMs: 250, withinMs: 15_000 },
+  { size: 3, dials: 'are refused', verifyMs: 10, withinMs: 5_000 },
+  { size: 3, dials: 'time out', verifyMs: 250, withinMs: 15_000 },
+  { size: 16, dials: 'are refused', verifyMs: 30, withinMs: 5_000 },
 ])(
-  'removes a killed node whose announcements are verified afterwards, if dials $dials',
-  ({ dials, verifyMs, withinMs }) =>
+  'removes a killed node of $size whose announcements are verified afterwards, if dials $dials',
+  ({ size, dials, verifyMs, withinMs }) =>
     eachSeed({ count: 10, long: 200 }, async (seed) => {
       await inWorld({ seed }, async (world) => {
-        const [victim, ...others] = (await startCluster(world, 3)) as [Node, ...Node[]];
+        const [victim, ...others] = (await startCluster(world, size)) as [Node, ...Node[]];
         await world.sleep(10_000);
         for (const { transport } of others) {
           const verify = transport.verify.bind(transport);

@@ -1,6 +1,7 @@
 import { endedBy } from './async-iterator.ts';
 import { IndexedQueue } from './indexed-queue.ts';
 import { requireInteger } from './options.ts';
+import { onAbort } from './runtime/on-abort.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
 
 /** Replaces events that were dropped because the subscriber was too slow. */
@@ -67,7 +68,7 @@ class EventHub<T extends { readonly type: string }> implements EventSource<T> {
     const subscription = new BufferedSubscription<T>(options.backlog ?? this.#backlog, options.signal, () =>
       this.#subscriptions.delete(subscription),
     );
-    if (this.#closed) subscription.end();
+    if (this.#closed || options.signal?.aborted) subscription.end();
     else this.#subscriptions.add(subscription);
     return subscription;
   }
@@ -88,6 +89,7 @@ class BufferedSubscription<T> implements EventSubscription<T> {
   readonly #backlog: number;
   readonly #signal: AbortSignal | undefined;
   readonly #onDispose: () => void;
+  readonly #stopListening: () => void;
   #missed = 0;
   #ended = false;
   /** Resumes the pending calls of `next`, in their order. */
@@ -97,6 +99,7 @@ class BufferedSubscription<T> implements EventSubscription<T> {
     this.#backlog = requireInteger('backlog', 1, backlog);
     this.#signal = signal;
     this.#onDispose = onDispose;
+    this.#stopListening = onAbort(signal, () => this[Symbol.dispose]());
   }
 
   get length(): number {
@@ -138,6 +141,7 @@ class BufferedSubscription<T> implements EventSubscription<T> {
   }
 
   end(): void {
+    this.#stopListening();
     this.#ended = true;
     this.#wake();
   }

@@ -334,6 +334,15 @@ describe('an event stream', () => {
     expect(stream.subscribers).toBe(0);
   });
 
+  it('removes an aborted subscription that is not being read', () => {
+    const stream = createEventStream<Tick>();
+    const abort = new AbortController();
+    stream.subscribe({ signal: abort.signal });
+    abort.abort();
+    stream.subscribe({ signal: abort.signal });
+    expect(stream.subscribers).toBe(0);
+  });
+
   it('refuses an invalid backlog', () => {
     expect(() => createEventStream<Tick>().subscribe({ backlog: 0 })).toThrow('backlog');
   });

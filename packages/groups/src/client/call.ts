@@ -102,12 +102,13 @@ export class ManyCall {
     else this.#reject(new CommandsFailedError(this.#outcomes()));
   }
 
-  /** Rejects the call because its caller aborted it. Sent commands continue, and the error provides their final outcomes. */
-  giveUp(cause: unknown): void {
+  /** Returns a function that rejects the call because its caller aborted it. Sent commands continue, and the error provides their final outcomes. */
+  giveUp(cause: unknown): () => void {
     const resolved = new Promise<readonly CommandOutcome[]>((resolve) => {
       this.#resolveLater = resolve;
     });
-    this.#reject(new CommandAbortedError(this.#outcomes(), { cause, resolved }));
+    const outcomes = this.#outcomes();
+    return () => this.#reject(new CommandAbortedError(outcomes, { cause, resolved }));
   }
 
   /** Rejects the call because no more outcomes will arrive. */

@@ -26,7 +26,7 @@ import type { CommandSession } from './session.ts';
 
 const NO_OPTIONS: ExecuteOptions = {};
 const EXECUTE_OPTIONS = { signal: true, isUrgent: true };
-/** Number of calls that closing rejects in one turn of the event loop. Each gets an error of its own. */
+/** Number of calls that closing or aborting rejects in one turn of the event loop. Each gets an error of its own. */
 const ENDS_PER_TURN = 512;
 
 interface CommandsOptions {
@@ -44,6 +44,7 @@ export class Commands {
   readonly #options: CommandsOptions;
   readonly #codec: Codec<unknown>;
   readonly #calls = new InFlightSet<ManyCall>();
+  #aborts: TurnBudget | undefined;
   #ended: Promise<unknown> | undefined;
 
   constructor(options: CommandsOptions) {
@@ -136,9 +137,12 @@ export class Commands {
   }
 
   #start(call: ManyCall, signal: AbortSignal | undefined): void {
-    const { session } = this.#options;
+    const { session, runtime } = this.#options;
     const cancel = onAbort(signal, () => {
-      call.giveUp(signal?.reason);
+      const reject = call.giveUp(signal?.reason);
+      this.#aborts ??= new TurnBudget(runtime, ENDS_PER_TURN, PACED);
+      if (this.#aborts.spendItems() === undefined) reject();
+      else void this.#aborts.admit().then(reject);
       if (this.#ended === undefined) session.withdraw(call.pending);
     });
     this.#calls.add(call);

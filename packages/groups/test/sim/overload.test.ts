@@ -85,6 +85,26 @@ it('closing rejects thousands of pending commands over several turns of the even
     expect(rejections.max).toBeLessThan(1_100);
   }));
 
+it('one signal rejects thousands of pending commands in order, over several turns of the event loop', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [, { group, host }] = await startGroup(world);
+    world.faults.isolate(host);
+    const rejections = countPerTurn(host.runtime);
+    const stop = new AbortController();
+    const values = Array.from({ length: 3_000 }, (_, value) => value);
+    const rejected: number[] = [];
+    const calls = values.map((value) =>
+      group.execute({ put: 'x', value }, { signal: stop.signal }).catch(() => {
+        rejections.count();
+        rejected.push(value);
+      }),
+    );
+    stop.abort();
+    await Promise.all(calls);
+    expect(rejected).toEqual(values);
+    expect(rejections.max).toBeLessThan(1_100);
+  }));
+
 it('an error of executeMany has the outcomes of all commands, although the caller has emptied its array', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [{ group }] = await startGroup(world);

@@ -59,6 +59,7 @@ catalog:
   rolldown: 1.6.0
   sift: 17.1.4
   sorted-btree: 2.1.0
+  string-width: 9.0.0
   turbo: 2.11.14
   typescript: 7.1.2
   uint8arraylist: 3.0.2

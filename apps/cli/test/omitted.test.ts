@@ -13,9 +13,15 @@ function producing(more: { readonly omitted?: number }): Surveyed {
 }
 
 it('the output names the nodes whose reports are incomplete', () => {
-  expect(omittedTexts([producing({}), producing({ omitted: 44 })])).toEqual([
+  expect(omittedTexts([producing({}), producing({ omitted: 44 })], 3)).toEqual([
     expect.stringContaining('omits 44 of its producers'),
   ]);
+});
+
+it('the output states that only a part of a large network was inspected', () => {
+  const nodes = Array.from({ length: 256 }, () => producing({}));
+  expect(omittedTexts(nodes, 256)).toEqual([]);
+  expect(omittedTexts(nodes, 300)).toEqual([expect.stringContaining('only 256 of 300 peers')]);
 });
 
 it('doctor reports that a stream has no consumer only if all reports are complete', () => {

@@ -2,7 +2,7 @@
  * `@mosaik/dashboard`: shows a network live in a browser. An {@link Observer} collects the state of all nodes as a member of the network, and
  * {@link serveDashboard} serves it with the page on the loopback interface. The command line also uses the functions that inspect nodes.
  */
-export { inspect, type Surveyed, survey, surveyedOf } from './observe/inspect.ts';
+export { inspect, SURVEYED_MAX, type Surveyed, survey, surveyedOf } from './observe/inspect.ts';
 export type { Percentiles } from './observe/latency.ts';
 export { Observer, type ObserverOptions } from './observe/observer.ts';
 export type { Patch, Table } from './observe/patch.ts';

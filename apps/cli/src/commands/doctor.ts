@@ -51,7 +51,9 @@ export async function doctor(context: Context, options: DoctorOptions): Promise<
     findings.push(...checkStream(options.stream, all));
   }
   for (const rule of rules) findings.push(...(await checkTickets(rule, network, nodes)));
-  findings.push(...omittedTexts(nodes).map((text) => note('inspection', text)));
+  findings.push(
+    ...omittedTexts(nodes, network.discovery.catalog.size).map((text) => note('inspection', text)),
+  );
   // Many groups that work would hide the answer about a stream.
   const groups = checkGroups(nodes).filter(({ status }) => options.stream === undefined || status !== 'ok');
   // Last, because finding a relay takes a moment.

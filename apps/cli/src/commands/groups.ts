@@ -12,7 +12,7 @@ export async function groups(context: Context): Promise<void> {
   await using network = await joinToInspect(context);
   const topology = topologyOf(await survey(network, io.interrupted));
   await console.show(topology.groups, () => groupsText(topology));
-  printOfSilent(context, topology);
+  printOfSilent(context, network, topology);
 }
 
 function groupsText({ groups: views }: Topology): string {

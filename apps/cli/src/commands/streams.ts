@@ -1,4 +1,5 @@
 import { type StreamView, survey, type Topology, topologyOf } from '@mosaik/dashboard';
+import type { Network } from 'mosaik';
 import { safeText, shortId } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { joinToInspect } from '../node/join.ts';
@@ -12,14 +13,14 @@ export async function streams(context: Context): Promise<void> {
   await using network = await joinToInspect(context);
   const topology = topologyOf(await survey(network, io.interrupted));
   await console.show(topology.streams, () => streamsText(topology));
-  printOfSilent(context, topology);
+  printOfSilent(context, network, topology);
 }
 
 /** Reports the nodes that did not answer, or not completely. Their consumers and groups are missing in the output. */
-export function printOfSilent({ console }: Context, { nodes }: Topology): void {
+export function printOfSilent({ console }: Context, { discovery }: Network, { nodes }: Topology): void {
   const silent = nodes.filter(({ inspection }) => inspection === undefined);
   for (const { peer, problem } of silent) console.note(`${shortId(peer.peer)} did not answer: ${problem}`);
-  for (const text of omittedTexts(nodes)) console.note(text);
+  for (const text of omittedTexts(nodes, discovery.catalog.size)) console.note(text);
 }
 
 function streamsText({ streams: views }: Topology): string {

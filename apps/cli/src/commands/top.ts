@@ -3,7 +3,7 @@ import type { Network } from 'mosaik';
 import { sleep } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { joinToInspect } from '../node/join.ts';
-import { frameLines } from '../top/frame.ts';
+import { type CountedTopology, frameLines } from '../top/frame.ts';
 import { Screen } from '../top/screen.ts';
 import { unlessAborted } from '../waiting.ts';
 
@@ -33,7 +33,7 @@ async function drawOne(context: Context, network: Network, options: TopOptions):
 async function drawAll(context: Context, network: Network, { intervalMs }: TopOptions): Promise<void> {
   const { io, console, settings } = context;
   using screen = console.isJson ? undefined : new Screen(console.stdout);
-  let topology: Topology | undefined;
+  let topology: CountedTopology | undefined;
   while (!io.interrupted.aborted) {
     topology = await look(context, network, topology);
     if (screen === undefined) await show(context, topology);
@@ -42,11 +42,12 @@ async function drawAll(context: Context, network: Network, { intervalMs }: TopOp
   }
 }
 
-async function look({ io }: Context, network: Network, before?: Topology): Promise<Topology> {
-  return topologyOf(await survey(network, io.interrupted, before?.nodes));
+async function look({ io }: Context, network: Network, before?: Topology): Promise<CountedTopology> {
+  const topology = topologyOf(await survey(network, io.interrupted, before?.nodes));
+  return { ...topology, peerCount: network.discovery.catalog.size };
 }
 
-function show({ console, settings }: Context, topology: Topology): Promise<void> {
+function show({ console, settings }: Context, topology: CountedTopology): Promise<void> {
   const { nodes, streams, groups } = topology;
   const peers = nodes.map(({ peer, inspection, problem }) => ({ peer, inspection, problem }));
   return console.show({ network: settings.network, peers, streams, groups }, () =>

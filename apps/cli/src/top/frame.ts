@@ -5,12 +5,17 @@ import { bytesText, countText, durationText, plural, rateText } from '../output/
 import { omittedTexts } from '../output/omitted.ts';
 import { table } from '../output/table.ts';
 
+/** A topology with the number of peers in the catalog. */
+export interface CountedTopology extends Topology {
+  readonly peerCount: number;
+}
+
 /** Styles a heading. */
 export type Emphasis = (text: string) => string;
 
 /** Formats peers, streams and groups as lines of text. */
-export function frameLines(network: string, topology: Topology, emphasis: Emphasis): string[] {
-  const { nodes, streams, groups } = topology;
+export function frameLines(network: string, topology: CountedTopology, emphasis: Emphasis): string[] {
+  const { nodes, streams, groups, peerCount } = topology;
   const total = streams
     .flatMap(({ edges }) => edges)
     .reduce((sum, { datumsPerSecond = 0 }) => sum + datumsPerSecond, 0);
@@ -22,7 +27,7 @@ export function frameLines(network: string, topology: Topology, emphasis: Emphas
   ];
   return [
     `${emphasis(safeText(network))}  ${counts.join(', ')}`,
-    ...omittedTexts(nodes),
+    ...omittedTexts(nodes, peerCount),
     '',
     emphasis('PEERS'),
     ...nodeLines(topology),

@@ -6,8 +6,8 @@ import { inspectionSchema } from './inspection-schema.ts';
 const TIMEOUT_MS = 2_000;
 /** Number of nodes that are inspected concurrently. */
 const AT_ONCE = 16;
-/** Maximum number of nodes to inspect. */
-const PEERS_MAX = 256;
+/** Maximum number of nodes that {@link survey} inspects. */
+export const SURVEYED_MAX = 256;
 
 /** A node with its catalog entry and its inspection, if it answered. */
 export interface Surveyed {
@@ -44,7 +44,7 @@ export async function survey(
   previous: readonly Surveyed[] = [],
 ): Promise<readonly Surveyed[]> {
   const last = new Map(previous.map(({ peer, inspection }) => [peer.peer, inspection]));
-  const peers = [...network.discovery.catalog].slice(0, PEERS_MAX);
+  const peers = [...network.discovery.catalog].slice(0, SURVEYED_MAX);
   const surveyed: Surveyed[] = [];
   const next = peers.entries();
   const work = async (): Promise<void> => {

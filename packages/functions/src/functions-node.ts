@@ -135,14 +135,7 @@ export class FunctionsNode extends Closable implements Functions {
     const advertised = this.#options.discovery.advertise({ kind: 'function', id, name });
     const scope = this.#scope.child(`handler ${shortId(id)}`);
     const rules = [...definition.callersNeed, ...settings.ticketRules];
-    const verify = (peer: PeerId): void => {
-      const caller = this.#lookUp(peer);
-      if (caller !== undefined) tickets.refusalOf(caller);
-    };
-    // The review then finds the answers in the cache.
-    const review = (): void =>
-      void tickets.inSlices(handler.activeCallers, verify).then(() => handler.reviewCallers());
-    const tickets = this.#options.discovery.checkTickets(rules, review);
+    const tickets = this.#options.discovery.checkTickets(rules, () => handler.reviewCallers());
     scope.onClose(() => tickets[Symbol.dispose]());
     const handler: HandlerNode = new HandlerNode({
       definition,

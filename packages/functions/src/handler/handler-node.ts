@@ -1,4 +1,4 @@
-import { type PeerInfo, TICKET_PENDING, type TicketCheck } from '@mosaik/discovery';
+import { TICKET_PENDING } from '@mosaik/discovery';
 import {
   Closable,
   ClosedError,
@@ -8,7 +8,6 @@ import {
   type Log,
   type PeerId,
   randomId,
-  type Scope,
   shortId,
   startSpan,
   toError,
@@ -21,29 +20,23 @@ import { FunctionError } from '../errors.ts';
 import { Attempt, ERROR_BYTES_MAX } from '../link/frame.ts';
 import type { IncomingCall } from '../link/incoming-call.ts';
 import type { FunctionMetrics } from '../metrics.ts';
+import { type AccessOptions, refusalOf, ticketRefusalOf } from './access.ts';
 import { CallQueue } from './call-queue.ts';
 import { type CallerCounts, CountsByCaller } from './caller-counts.ts';
 import { HandledCall, type ReceivedCall } from './handled-call.ts';
 import type { CallContext, CallerStats, Handler, HandlerStats } from './handler.ts';
 import { QueueRelief } from './queue-relief.ts';
-import type { HandlerSettings } from './settings.ts';
 
 const QUEUE_FULL = 'the queue of the handler is full';
 
 /** A handler function whose types are not known. */
 export type RunCall = (request: unknown, context: CallContext) => unknown;
 
-interface HandlerNodeOptions {
+interface HandlerNodeOptions extends AccessOptions {
   readonly definition: AnyDefinition;
   readonly run: RunCall;
-  readonly settings: HandlerSettings;
-  /** Checks the tickets of callers. */
-  readonly tickets: TicketCheck;
-  /** Catalog information about a peer, this node included. */
-  readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   /** Whether other nodes handle the function, too. */
   readonly hasOtherHandlers: () => boolean;
-  readonly scope: Scope;
   readonly budgets: CallBudgets;
   readonly log: Log;
   readonly metrics: FunctionMetrics;
@@ -112,7 +105,7 @@ export class HandlerNode extends Closable implements Handler {
   accept(received: ReceivedCall, mayAwaitCheck = true): void {
     const { caller, stream } = received;
     const { definition } = this.#options;
-    const refusal = this.#refusalOf(caller);
+    const refusal = refusalOf(caller, this.#options);
     if (this.isClosing) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
     else if (refusal === TICKET_PENDING && mayAwaitCheck) this.#acceptLater(received);
     else if (refusal !== undefined) this.#refuse(received, FunctionCode.NotAllowed, refusal);
@@ -137,31 +130,12 @@ export class HandlerNode extends Closable implements Handler {
       this.#refuse(call, FunctionCode.Overloaded, QUEUE_FULL);
   }
 
-  /** The nodes whose calls run or wait. */
-  get activeCallers(): readonly PeerId[] {
-    return [...new Set(this.#calls.values().map(({ received }) => received.peer))];
-  }
-
   /** Ends the calls of nodes whose tickets are no longer valid. */
   reviewCallers(): void {
-    const { tickets, lookUp } = this.#options;
+    const { tickets } = this.#options;
     if (!tickets.isNeeded) return;
-    const admitted = new Set<PeerId>();
-    for (const [incoming, call] of [...this.#calls]) {
-      const { peer } = call.received;
-      if (admitted.has(peer)) continue;
-      const caller = lookUp(peer) ?? call.caller;
-      const reason = caller && tickets.refusalOf(caller);
-      if (reason === undefined && lookUp(peer) !== undefined) admitted.add(peer);
-      if (reason === undefined) continue;
-      if (this.#queue.delete(call)) {
-        this.#drop(call, FunctionCode.NotAllowed, reason);
-      } else {
-        call.cancel(new ClosedError(`${this.name}: ${reason}`));
-        // Not `NotAllowed`, which would state that the call has not run.
-        incoming.fail({ code: FunctionCode.Interrupted, message: reason });
-      }
-    }
+    const byCaller = Map.groupBy(this.#calls.values(), ({ received }) => received.peer);
+    void tickets.inSlices([...byCaller.values()], (calls) => this.#review(calls));
   }
 
   /** Cancels a call whose caller does not need the result any more. */
@@ -196,15 +170,22 @@ export class HandlerNode extends Closable implements Handler {
     await scope.close();
   }
 
-  #refusalOf(caller: PeerInfo | undefined): string | undefined {
-    const { settings, scope, tickets } = this.#options;
-    const { requireIf } = settings;
-    if (requireIf === undefined && !tickets.isNeeded) return undefined;
-    if (caller === undefined) return 'it is not in the catalog of the handler';
-    const reason = tickets.refusalOf(caller);
-    if (reason !== undefined || requireIf === undefined) return reason;
-    const isAccepted = safeCall(scope, 'requireIf', { call: () => requireIf(caller), otherwise: false });
-    return isAccepted ? undefined : 'requireIf rejects it';
+  /** Checks the calls of one caller. If it has left the catalog, each call has its own last entry. */
+  #review(calls: readonly HandledCall[]): void {
+    for (const call of calls) {
+      const { peer, incoming } = call.received;
+      if (this.#calls.get(incoming) !== call) continue;
+      const reason = ticketRefusalOf(call, this.#options);
+      if (reason === undefined) {
+        if (this.#options.lookUp(peer) !== undefined) return;
+      } else if (this.#queue.delete(call)) {
+        this.#drop(call, FunctionCode.NotAllowed, reason);
+      } else {
+        call.cancel(new ClosedError(`${this.name}: ${reason}`));
+        // Not `NotAllowed`, which would state that the call has not run.
+        incoming.fail({ code: FunctionCode.Interrupted, message: reason });
+      }
+    }
   }
 
   /** Waits for an asynchronous check of the caller's tickets. */
@@ -280,7 +261,10 @@ export class HandlerNode extends Closable implements Handler {
     await Promise.resolve();
     const pause = this.#options.budgets.queued.check();
     if (pause !== undefined) await pause;
-    if (call.isAborted) this.#onEnded(call, counts);
+    // A review of many callers takes several turns.
+    const reason = call.isAborted ? undefined : ticketRefusalOf(call, this.#options);
+    if (reason !== undefined) this.#refuse(call.received, FunctionCode.NotAllowed, reason);
+    if (call.isAborted || reason !== undefined) this.#onEnded(call, counts);
     else void this.#run(call, counts);
   }
 

@@ -44,7 +44,9 @@ export class Commands {
   readonly #options: CommandsOptions;
   readonly #codec: Codec<unknown>;
   readonly #calls = new InFlightSet<ManyCall>();
-  #aborts: TurnBudget | undefined;
+  /** Functions that reject aborted calls. One signal can abort thousands. */
+  readonly #rejections: (() => void)[] = [];
+  #rejected: Promise<void> | undefined;
   #ended: Promise<unknown> | undefined;
 
   constructor(options: CommandsOptions) {
@@ -104,9 +106,9 @@ export class Commands {
   /** Closes the session at once. Resolves when all pending calls are rejected with the outcomes of their commands. */
   close(ending: Ending): Promise<unknown> {
     if (this.#ended !== undefined) return this.#ended;
-    const { session, runtime } = this.#options;
+    const { session } = this.#options;
     const calls = [...new Set([...session.close().map(callOf), ...this.#calls])];
-    this.#ended = new TurnBudget(runtime, ENDS_PER_TURN, PACED).forEach(calls, (call) => call.end(ending));
+    this.#ended = this.#inSlices(calls, (call) => call.end(ending)).then(() => this.#rejected);
     return this.#ended;
   }
 
@@ -137,12 +139,9 @@ export class Commands {
   }
 
   #start(call: ManyCall, signal: AbortSignal | undefined): void {
-    const { session, runtime } = this.#options;
+    const { session } = this.#options;
     const cancel = onAbort(signal, () => {
-      const reject = call.giveUp(signal?.reason);
-      this.#aborts ??= new TurnBudget(runtime, ENDS_PER_TURN, PACED);
-      if (this.#aborts.spendItems() === undefined) reject();
-      else void this.#aborts.admit().then(reject);
+      this.#rejectSoon(call.giveUp(signal?.reason));
       if (this.#ended === undefined) session.withdraw(call.pending);
     });
     this.#calls.add(call);
@@ -151,5 +150,16 @@ export class Commands {
       cancel();
     });
     for (const command of call.pending) session.submit(command);
+  }
+
+  #rejectSoon(reject: () => void): void {
+    if (this.#rejections.push(reject) > 1) return;
+    this.#rejected = Promise.resolve(this.#rejected).then(() =>
+      this.#inSlices(this.#rejections.splice(0), (each) => each()),
+    );
+  }
+
+  #inSlices<T>(items: readonly T[], each: (item: T) => void): Promise<void> {
+    return new TurnBudget(this.#options.runtime, ENDS_PER_TURN, PACED).forEach(items, each);
   }
 }

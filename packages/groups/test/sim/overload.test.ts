@@ -85,7 +85,7 @@ it('closing rejects thousands of pending commands over several turns of the even
     expect(rejections.max).toBeLessThan(1_100);
   }));
 
-it('one signal rejects thousands of pending commands in order, over several turns of the event loop', () =>
+it('one signal rejects thousands of pending commands in order, over several turns of the event loop, before closing resolves', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [, { group, host }] = await startGroup(world);
     world.faults.isolate(host);
@@ -93,14 +93,13 @@ it('one signal rejects thousands of pending commands in order, over several turn
     const stop = new AbortController();
     const values = Array.from({ length: 3_000 }, (_, value) => value);
     const rejected: number[] = [];
-    const calls = values.map((value) =>
+    for (const value of values)
       group.execute({ put: 'x', value }, { signal: stop.signal }).catch(() => {
         rejections.count();
         rejected.push(value);
-      }),
-    );
+      });
     stop.abort();
-    await Promise.all(calls);
+    await group.close();
     expect(rejected).toEqual(values);
     expect(rejections.max).toBeLessThan(1_100);
   }));

@@ -44,6 +44,7 @@ catalog:
   fake-indexeddb: 6.2.9
   fast-check: 5.0.1
   fossil-delta: 2.0.0
+  get-east-asian-width: 1.7.0
   hono: 5.0.6
   ioredis: 6.2.0
   it-length-prefixed: 11.0.1
@@ -59,7 +60,6 @@ catalog:
   rolldown: 1.6.0
   sift: 17.1.4
   sorted-btree: 2.1.0
-  string-width: 9.0.0
   turbo: 2.11.14
   typescript: 7.1.2
   uint8arraylist: 3.0.2

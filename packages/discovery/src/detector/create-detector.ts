@@ -20,6 +20,13 @@ const LOST_PROBES = 4;
 /** Longest interval between the probes of a lost peer that announces itself but does not answer, as a multiple of `lostSuspicionMs`. */
 const RECHECK_FACTOR_MAX = 8;
 
+/** The loss of the connection to a process. */
+interface Loss {
+  readonly peer: PeerId;
+  readonly start: EntryVersion['start'];
+  readonly lostAtMs: number;
+}
+
 /**
  * Creates a failure detector based on SWIM (Das, Gupta, Motivala 2002) with the local health awareness of Lifeguard (Dadgar, Phillips,
  * Currey 2018). It differs from SWIM in two ways:
@@ -147,7 +154,8 @@ class SwimDetector implements Detector {
     if (this.#host.scope.isClosing) return;
     this.#watch.look();
     this.#probes.launchLost(peer, 'lost');
-    this.#recheck(peer, this.#host.runtime.now());
+    const start = this.#host.versionOf(peer)?.start;
+    if (start !== undefined) this.#recheck({ peer, start, lostAtMs: this.#host.runtime.now() });
   }
 
   onUnreachable(peer: PeerId): void {
@@ -211,13 +219,14 @@ class SwimDetector implements Detector {
     return this.#host.neighbours().filter((peer) => peer === bridge || watched.includes(peer));
   }
 
-  /** Probes a lost peer at growing intervals until it answers. Announcements end a suspicion, but can be verified after their process has ended. */
-  #recheck(peer: PeerId, lostAtMs: number, factor = 1): void {
+  /** Probes a lost peer at growing intervals until it answers or restarts. Announcements end a suspicion, but can be verified after their process has ended. */
+  #recheck(loss: Loss, factor = 1): void {
+    const { peer, start, lostAtMs } = loss;
     this.#watch.after(factor * this.#options.lostSuspicionMs, () => {
       const hasAnswered = (this.#aliveAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) >= lostAtMs;
-      if (hasAnswered || this.#host.versionOf(peer) === undefined) return;
+      if (hasAnswered || this.#host.versionOf(peer)?.start !== start) return;
       if (!this.#suspicions.has(peer)) this.#probes.launch(peer, 'unreachable');
-      if (factor < RECHECK_FACTOR_MAX) this.#recheck(peer, lostAtMs, 2 * factor);
+      if (factor < RECHECK_FACTOR_MAX) this.#recheck(loss, 2 * factor);
     });
   }
 

@@ -297,3 +297,22 @@ describe('the end of the scope', () => {
     });
   });
 });
+
+it.each([
+  { what: 'is probed again if it only announces itself', announced: version(1), isProbed: true },
+  { what: 'is not probed again if it has restarted', announced: version(0, 2), isProbed: false },
+])('a peer whose connection was lost $what', async ({ announced, isProbed }) => {
+  const host = new ScriptedHost(names(3));
+  host.add('target', false);
+  host.pings.set(target, refused());
+  await host.run(async () => {
+    host.detector.start();
+    host.detector.onConnectionLost(target);
+    await host.next('suspect', target);
+    host.versions.set(target, announced);
+    host.detector.onEntry(target, announced);
+    const sinceMs = host.nowMs;
+    await host.world.sleep(20_000);
+    expect(host.of('ping', target).some(({ atMs }) => atMs > sinceMs)).toBe(isProbed);
+  });
+});

@@ -197,7 +197,7 @@ export class Overlay {
   /** Handles a peer that is in the catalog, possibly again. */
   found(peer: PeerId): void {
     this.#lost.delete(peer);
-    if (this.#failedAtMs.has(peer)) this.#outOfReach = peer;
+    if (this.#failedAtMs.delete(peer)) this.#outOfReach = peer;
   }
 
   #balance(): void {
@@ -355,13 +355,15 @@ export class Overlay {
     const { transport, scope, used, prune } = this.#options;
     const joinedBeforeMs = scope.runtime.now() - NEWCOMER_MS;
     const inUse = used();
-    const isIdle = ({ peer, openedAtMs }: Connection): boolean =>
-      !this.#pins.has(peer) && !inUse.has(peer) && openedAtMs < joinedBeforeMs;
-    const idle = [...transport.connections.value.values()]
-      .filter(isIdle)
+    const isUnused = ({ peer }: Connection): boolean => !this.#pins.has(peer) && !inUse.has(peer);
+    const unused = [...transport.connections.value.values()].filter(isUnused);
+    const idle = unused
+      .filter(({ openedAtMs }) => openedAtMs < joinedBeforeMs)
       .map(({ peer }) => peer)
       .sort();
-    const count = Math.min(excess, Math.max(MAX_DIALS, Math.ceil(excess * PRUNED_SHARE)));
+    // Otherwise a burst of new nodes would displace all others, which they may be unable to reach.
+    const kept = idle.length < unused.length ? this.#wanted() : 0;
+    const count = Math.min(excess, idle.length - kept, Math.max(MAX_DIALS, Math.ceil(excess * PRUNED_SHARE)));
     for (const peer of sample(scope.runtime, idle, count)) {
       scope.spawn('overlay prune', () => prune(peer));
     }

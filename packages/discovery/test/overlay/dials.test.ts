@@ -128,3 +128,46 @@ describe('a connection that has served a probe', () => {
     expect(await isPruned('outbound', { count: () => 2 })).toBe(false);
   });
 });
+
+it('dials a peer again at once when it returns after a failed dial', async () => {
+  const world = createWorld({ seed: 'returns' });
+  const server = peerId('server');
+  await world.run(async () => {
+    await using scope = createScope({ runtime: world.runtime, name: 'test', onError: () => {} });
+    let dials = 0;
+    const overlay = overlayWith(createWatch(new Map()), {
+      scope,
+      count: () => 1,
+      peers: () => [server],
+      reach: () => Promise.reject(new Error(`Dial ${++dials} is refused.`)),
+    });
+    overlay.start();
+    await world.sleep(1_000);
+    expect(dials).toBe(1);
+    overlay.found(server);
+    overlay.wake();
+    await world.sleep(200);
+    expect(dials).toBe(2);
+  });
+});
+
+it('keeps enough older connections during a burst of new nodes, and closes the excess afterwards', async () => {
+  const world = createWorld({ seed: 'burst' });
+  const [older, newer] = [PEERS.slice(0, DEGREE + 4), PEERS.slice(100, 140)];
+  await world.run(async () => {
+    await using scope = createScope({ runtime: world.runtime, name: 'test', onError: () => {} });
+    const openedAtMs = (peer: PeerId): number => world.runtime.now() - (older.includes(peer) ? 60_000 : 0);
+    const connections = createWatch<ReadonlyMap<PeerId, Connection>>(
+      new Map(
+        [...older, ...newer].map((peer) => [peer, { peer, openedAtMs: openedAtMs(peer) } as Connection]),
+      ),
+    );
+    const prune = async (pruned: PeerId): Promise<void> =>
+      connections.set(new Map(connections.value.entries().filter(([peer]) => peer !== pruned)));
+    overlayWith(connections, { scope, prune }).start();
+    await world.sleep(4_900);
+    expect(older.filter((peer) => connections.value.has(peer))).toHaveLength(DEGREE);
+    await world.sleep(20_000);
+    expect(connections.value.size).toBe(Math.ceil(1.5 * DEGREE) + 2);
+  });
+});

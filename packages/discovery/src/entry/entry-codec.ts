@@ -87,7 +87,7 @@ export function decodeEntry(payload: Uint8Array): PeerEntry {
     streams: ids('streams', fields['st']),
     groups: ids('groups', fields['g']),
     stores: ids('stores', fields['so']),
-    functions: fields['f'] === undefined ? [] : ids('functions', fields['f']),
+    functions: fields['f'] === undefined ? NONE : ids('functions', fields['f']),
     others: prefixes('others', fields['x']),
     observed: prefixes('observed', fields['go']),
     tickets: list('tickets', fields['k'], ENTRY_LIMITS.tickets, ticket),
@@ -159,10 +159,10 @@ function ticket(field: string, value: unknown): Ticket {
   if (!(data instanceof Uint8Array) || data.length > ENTRY_LIMITS.ticketBytes) {
     throw wrong(field, `data of at most ${ENTRY_LIMITS.ticketBytes} bytes`);
   }
-  const base = { class: readId(kind, `${field} of an entry`), data };
+  const id = sharedId(field, kind);
   return expiresAtMs === null
-    ? base
-    : { ...base, expiresAtMs: readInteger(expiresAtMs, `${field} of an entry`) };
+    ? { class: id, data }
+    : { class: id, data, expiresAtMs: readInteger(expiresAtMs, `${field} of an entry`) };
 }
 
 function pass(value: unknown): MembershipPass {

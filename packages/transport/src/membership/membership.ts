@@ -217,7 +217,7 @@ export class Membership {
     const problem = this.#problemOf(pass);
     if (problem !== undefined) return problem;
     if (!(await isSignedBy(pass.authority, this.#options.verify))) return this.#problem('forged', peer);
-    return this.#take(pass);
+    return this.#take({ ...pass, peer });
   }
 
   /** Stores a pass. Checks it again, because a revocation or a newer pass may have arrived while the signature was verified. */

@@ -5,7 +5,7 @@ import { type Result, type ResultName, resultOf } from '../../result.ts';
 import type { Suite } from '../../suite.ts';
 import { compareCatalogs } from './comparison.ts';
 import type { Established } from './established.ts';
-import { measureMemoryPerPeer } from './memory.ts';
+import { type Credential, measureMemoryPerPeer } from './memory.ts';
 import { type Measured, measureNetwork } from './network.ts';
 
 /** Sizes of networks whose nodes join one after the other. */
@@ -69,12 +69,13 @@ const syncBytes: ResultName = {
   isTime: true,
 };
 
-const peerMemory: ResultName = {
-  name: 'discovery/peer-memory',
+const credentials: readonly Credential[] = ['none', 'pass', 'ticket'];
+const peerMemory = (credential: Credential): ResultName => ({
+  name: `discovery/peer-memory${credential === 'none' ? '' : `-${credential}`}`,
   unit: 'bytes for each known peer',
   peerName: 'the limit',
   isTime: true,
-};
+});
 const PEER_MEMORY_MAX_BYTES = 2_048;
 
 export const discoverySuite: Suite = {
@@ -84,7 +85,7 @@ export const discoverySuite: Suite = {
     ...joinedSizes.flatMap((nodes) => namesOf(measures, nodes)),
     ...establishedSizes.flatMap((nodes) => namesOf(establishedMeasures, nodes)),
     syncBytes.name,
-    peerMemory.name,
+    ...credentials.map((credential) => peerMemory(credential).name),
   ],
   extras: namesOf(establishedMeasures, 10_000),
   growth,
@@ -93,10 +94,11 @@ export const discoverySuite: Suite = {
       const { bytes, wholeBytes } = await compareCatalogs(ENTRIES, DIFFERENCES);
       return [resultOf(syncBytes, [{ ours: bytes, peer: wholeBytes }])];
     });
-    await context.measure([peerMemory.name], async () => {
-      const ours = await measureMemoryPerPeer(ENTRIES);
-      return [resultOf(peerMemory, [{ ours, peer: PEER_MEMORY_MAX_BYTES }])];
-    });
+    for (const credential of credentials)
+      await context.measure([peerMemory(credential).name], async () => {
+        const ours = await measureMemoryPerPeer(ENTRIES, credential);
+        return [resultOf(peerMemory(credential), [{ ours, peer: PEER_MEMORY_MAX_BYTES }])];
+      });
     // These are first, because their threads release all memory when they end.
     for (const nodes of establishedSizes)
       await context.measure(namesOf(establishedMeasures, nodes), async () => {

@@ -183,6 +183,7 @@ class SwimDetector implements Detector {
   }
 
   onGone(peer: PeerId): void {
+    if (peer === this.#falseAlarms.bridge) this.#falseAlarms.suspend();
     this.#probes.forget(peer);
     this.#suspicions.clear(peer);
     this.#aliveAtMs.delete(peer);
@@ -338,7 +339,7 @@ class SwimDetector implements Detector {
   /** Declares a peer dead. `version` is that of the entry held when the probe started, so a rumour cannot affect which version is removed. */
   #onExpire(peer: PeerId, version: EntryVersion, isFirstHand: boolean): void {
     if (isFirstHand) this.#host.spread({ kind: 'dead', peer, version, by: this.#host.self });
-    this.#falseAlarms.onDeath();
+    this.#falseAlarms.suspend();
     this.onGone(peer);
     this.#host.declareDead(peer, version);
     this.#host.report(peer, 'suspected');

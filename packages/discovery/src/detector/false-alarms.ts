@@ -51,8 +51,8 @@ export class FalseAlarms {
     this.#isProven = atMs - this.#first.atMs >= PROOF_MS;
   }
 
-  /** Handles the death of a peer. The neighbours of other peers may have failed as well, so failed dials count until the next false alarm. */
-  onDeath(): void {
+  /** Lets failed dials count until the next false alarm. Call this when a peer has died or the bridge has left, because other peers may have no neighbour that reports them. */
+  suspend(): void {
     this.#isProven = false;
   }
 

@@ -24,8 +24,8 @@ interface UpdatesOptions {
   readonly events: EventSource<DiscoveryEvent>;
   readonly transport: Pick<Transport, 'connections' | 'rtt' | 'setAddresses'>;
   readonly runtime: Runtime;
-  /** Called with each newer entry of a peer. */
-  readonly onEntry: (entry: PeerEntry) => void;
+  /** Called with each newer entry of a peer. `hasChanged` is false if only its version is new. */
+  readonly onEntry: (entry: PeerEntry, hasChanged: boolean) => void;
   /** Called when a peer is no longer in the catalog. */
   readonly onGone: (peer: PeerId, addresses: readonly Address[], reason: DepartureReason) => void;
 }
@@ -55,8 +55,8 @@ export class CatalogUpdates {
       this.#gone(peer, 'left', () => state.depart(signed, runtime.now()));
       return;
     }
-    this.#changed(peer, () => state.put(signed, introducer));
-    onEntry(signed.entry);
+    const hasChanged = this.#changed(peer, () => state.put(signed, introducer));
+    onEntry(signed.entry, hasChanged);
   }
 
   /** Adds offers to the entry of a peer until its next hint or entry arrives. */
@@ -88,19 +88,21 @@ export class CatalogUpdates {
     }
   }
 
-  #changed(peer: PeerId, change: () => PeerRecord | undefined): void {
+  /** Applies a change. Returns whether the peer is new, or its entry differs in more than its version. */
+  #changed(peer: PeerId, change: () => PeerRecord | undefined): boolean {
     const { state, events, transport } = this.#options;
     const previous = change();
     const record = state.get(peer);
-    if (record === undefined || record === previous) return;
+    if (record === undefined || record === previous) return false;
     transport.setAddresses(peer, record.entry.addresses);
     const info = peerInfo(record.entry, record.rttMs);
     if (previous !== undefined) {
-      if (haveSameContent(previous.entry, record.entry)) return;
+      if (haveSameContent(previous.entry, record.entry)) return false;
       events.emit({ type: 'updated', peer: info, previous: peerInfo(previous.entry, previous.rttMs) });
     } else {
       events.emit({ type: 'discovered', peer: info });
     }
+    return true;
   }
 
   #gone(peer: PeerId, reason: DepartureReason, remove: () => PeerRecord | undefined): void {

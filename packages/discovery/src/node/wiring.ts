@@ -233,10 +233,10 @@ export class DiscoveryWiring {
       events: this.events,
       transport: this.transport,
       runtime: this.transport.runtime,
-      onEntry: (entry) => {
+      onEntry: (entry, hasChanged) => {
         this.bootstrap.onEntry(entry);
         this.detector.onEntry(entry.peer, entry.version);
-        this.overlay.found(entry.peer);
+        this.overlay.found(entry.peer, hasChanged);
         this.overlay.wake();
       },
       onGone: (peer, addresses, reason) => {

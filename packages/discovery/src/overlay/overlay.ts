@@ -194,10 +194,11 @@ export class Overlay {
     if (this.#outOfReach !== undefined) this.#probeRandomPeer();
   }
 
-  /** Handles a peer that is in the catalog, possibly again. */
-  found(peer: PeerId): void {
+  /** Handles an entry of a peer. A failed dial is repeated at once only if the entry has changed, because each failure causes a refutation. */
+  found(peer: PeerId, hasChanged: boolean): void {
     this.#lost.delete(peer);
-    if (this.#failedAtMs.delete(peer)) this.#outOfReach = peer;
+    if (this.#failedAtMs.has(peer)) this.#outOfReach = peer;
+    if (hasChanged) this.#failedAtMs.delete(peer);
   }
 
   #balance(): void {

@@ -129,7 +129,7 @@ describe('a connection that has served a probe', () => {
   });
 });
 
-it('dials a peer again at once when it returns after a failed dial', async () => {
+it('repeats a failed dial at once only when the entry of the peer has changed', async () => {
   const world = createWorld({ seed: 'returns' });
   const server = peerId('server');
   await world.run(async () => {
@@ -144,7 +144,11 @@ it('dials a peer again at once when it returns after a failed dial', async () =>
     overlay.start();
     await world.sleep(1_000);
     expect(dials).toBe(1);
-    overlay.found(server);
+    overlay.found(server, false);
+    overlay.wake();
+    await world.sleep(200);
+    expect(dials).toBe(1);
+    overlay.found(server, true);
     overlay.wake();
     await world.sleep(200);
     expect(dials).toBe(2);

@@ -41,6 +41,22 @@ it('a node whose neighbours have dialled it through its first relay also gets a 
     expect(hidden.map(({ transport }) => transport.local.reachability.relays?.length)).toEqual([2, 2, 2]);
   }));
 
+it('nodes that cannot be dialled connect to a restarted server at once', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [, { host }] = (await startCluster(world, 2)) as [Node, Node];
+    const options = { bootstrap: ['sim://n0'] };
+    // The server itself would reach a few of them through their relay.
+    const hosts = Array.from({ length: 12 }, (_, index) => world.host(`h${index}`, { isReachable: false }));
+    const hidden = await Promise.all(hosts.map((each) => startNode(each, options)));
+    await world.sleep(20_000);
+    host.crash({ mode: 'kill' });
+    await world.sleep(800);
+    host.restart();
+    const { peer } = (await startNode(host, options)).discovery.me;
+    const isConnected = ({ transport }: Node): boolean => transport.connections.value.has(peer);
+    await world.until(() => hidden.every(isConnected), { withinMs: 500, everyMs: 50 });
+  }));
+
 const Greetings = protocol<string>({ name: 'greetings', codec: textCodec });
 
 it('nodes to which others cannot connect reach each other again after their relays have failed', async () => {
@@ -138,9 +154,23 @@ describe('two small sets of nodes behind a firewall that rejects connections', (
       await inWorld({ seed }, async (world) => {
         const nodes = await start(world);
         const before = world.stats.packets;
+        expect(before / nodes.length / 70).toBeLessThan(50);
         await world.sleep(60_000);
         expect((world.stats.packets - before) / nodes.length / 60).toBeLessThan(15);
         expect(knowEachOther(nodes)).toBe(true);
+      });
+    }),
+  );
+
+  it('remove each other when the node that connects them leaves', { timeout: 600_000 }, () =>
+    eachSeed({ count: 2, long: 50 }, async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const [bridge, ...others] = (await start(world)) as [Node, ...Node[]];
+        await bridge.discovery.close();
+        await world.sleep(50);
+        bridge.host.crash({ mode: 'kill' });
+        const isSplit = (): boolean => knowEachOther(others.slice(0, 7)) && knowEachOther(others.slice(7));
+        await world.until(isSplit, { withinMs: 15_000, everyMs: 100 });
       });
     }),
   );

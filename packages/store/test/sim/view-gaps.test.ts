@@ -68,5 +68,11 @@ it('views report each datum that they lack, although they take the snapshots of 
 
 it('the simulation detects a view that does not report the gaps of a snapshot', async () => {
   using _ = vi.spyOn(GapReporter.prototype, 'restored').mockImplementation(function (this: GapReporter) {});
-  await inWorld({ seed: 1 }, async (world) => expect(await unreportedIn(world)).toBeGreaterThan(0));
+  let unreported = 0;
+  // Only a third of the seeds restore a snapshot with new gaps, and which ones depends on the timing of discovery.
+  for (let seed = 1; seed <= 25 && unreported === 0; seed++)
+    await inWorld({ seed }, async (world) => {
+      unreported = await unreportedIn(world);
+    });
+  expect(unreported).toBeGreaterThan(0);
 });

@@ -6,7 +6,7 @@ const major = Number(process.versions.node.split('.')[0]);
 
 if (major < oldestMajor) {
   console.error(
-    `mosaik: Node ${process.versions.node} cannot set the workspace up; install Node 24 or newer.`,
+    `mosaik: Node ${process.versions.node} cannot set the workspace up; install Node 26 or newer.`,
   );
   process.exitCode = 1;
 } else {

@@ -1,5 +1,5 @@
 # An image for the program in docs/guide/kubernetes.md. Node runs TypeScript directly.
-FROM node:24-slim
+FROM node:26-slim
 ENV NODE_ENV=production
 WORKDIR /app
 COPY package.json package-lock.json ./

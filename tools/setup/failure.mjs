@@ -50,7 +50,7 @@ export function adviceFor(output) {
 }
 
 /**
- * @param {string} doing the task that failed, e.g. "installing Node 24"
+ * @param {string} doing the task that failed, e.g. "installing Node"
  * @param {string} output the output of the installer
  * @param {string} logFile file with the whole output
  */

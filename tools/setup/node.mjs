@@ -13,13 +13,11 @@ const packages = {
 };
 
 /**
- * Whether a version is suitable for development. That needs Node 24, which runs TypeScript without a build and supports `await using` natively.
- * The tools of this repository never supported 25. Published packages run on 22.13.
- * @param {string} version e.g. "24.21.0"
+ * Whether a version is suitable for development. The published packages require the same version.
+ * @param {string} version e.g. "26.15.1"
  */
 export function fits(version) {
-  const major = Number(version.split('.')[0]);
-  return major === 24 || major >= 26;
+  return Number(version.split('.')[0]) >= 26;
 }
 
 /**
@@ -31,6 +29,6 @@ export function nodePin(platform = process.platform, arch = process.arch) {
   const binary = packages[`${platform}-${arch}`];
   if (binary !== undefined) return { name: 'node', label: 'Node', binary };
   throw new SetupFailure(
-    `Node ${process.versions.node} is too old, and there is no pinned one for ${platform}-${arch}; install Node 24 or newer, then run the command again.`,
+    `Node ${process.versions.node} is too old, and there is no pinned one for ${platform}-${arch}; install Node 26 or newer, then run the command again.`,
   );
 }

@@ -1,6 +1,6 @@
 /** JSON for the data of users, which may contain all types of CBOR. */
 
-/** Node 22 has this function, but the types of TypeScript lack it. */
+/** The types of TypeScript lack this function. */
 const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
 
 /** Returns a value as JSON, even if it contains types that JSON does not have. */

@@ -45,7 +45,7 @@ export function isNewDatabase(database: DatabaseSync, options: FormatOptions): b
 
 /** Rolls back the current transaction, unless SQLite has already done so. */
 export function rollBack(database: DatabaseSync): void {
-  // `isTransaction` is undefined in older releases of Node. There, a rollback without a transaction fails without any
+  // `isTransaction` is undefined in Deno 2.5. There, a rollback without a transaction fails without any
   // other effect.
   if (database.isTransaction === false) return;
   try {

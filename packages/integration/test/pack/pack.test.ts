@@ -72,7 +72,7 @@ console.log(before, isLoaded, process.moduleLoadList.some((name) => name.include
 await node.close();
 `;
 
-/** Uses what differs between runtimes: files, threads, sockets and signals. Node 22.13 has no types and no `using`. */
+/** Uses what differs between runtimes: files, threads, sockets and signals. */
 const SERVICE = `
 import { Counter, Network, stream } from 'mosaik';
 import { sqlite } from 'mosaik/sqlite';

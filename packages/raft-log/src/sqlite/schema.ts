@@ -77,7 +77,6 @@ const STATEMENTS = {
   runAt: 'SELECT first, last, bytes FROM runs WHERE first < ? ORDER BY first DESC LIMIT 1',
   cutRun: 'UPDATE runs SET last = ?, bytes = ? WHERE first = ?',
   dropRunsFrom: 'DELETE FROM runs WHERE first >= ?',
-  // Older releases of Node 22 and 24 cannot bind numbered parameters such as `?1`.
   sizesOfRuns: `SELECT first AS key, length(bytes) AS size FROM runs
     WHERE first <= ? AND last <= ? ORDER BY first LIMIT ?`,
   dropRun: 'DELETE FROM runs WHERE first = ?',

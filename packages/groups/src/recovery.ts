@@ -208,7 +208,7 @@ async function copy({ survivor, snapshot, next, lineage, configuration, skipped 
     // The chunk is copied, because SQLite detaches its buffer, and a source log in memory still needs it.
     await stage.write((await snapshot.read(place)).slice());
   await stage.commit();
-  for (let from = meta.index + 1; from <= last.index; ) {
+  for (let from = meta.index + 1; from <= last.index;) {
     const entries = await survivor.read({ from: from as LogIndex, to: last.index, maxBytes: READ_BYTES });
     from += entries.length;
     await next.append({ entries: entries.map(withoutVoters), commit: (from - 1) as LogIndex });
@@ -238,7 +238,7 @@ function describe(
 async function configurationOf(log: LogStorage, snapshot: SnapshotMeta): Promise<Configuration> {
   const { last } = log.recovered;
   let { configuration } = snapshot;
-  for (let from = snapshot.index + 1; from <= last.index; ) {
+  for (let from = snapshot.index + 1; from <= last.index;) {
     const entries = await log.read({ from: from as LogIndex, to: last.index, maxBytes: READ_BYTES });
     from += entries.length;
     for (const { kind, data } of entries)

@@ -34,7 +34,7 @@ export function* concatInSlices(parts: readonly Uint8Array[]): Sliced<Uint8Array
   const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let end = 0;
   for (const part of parts) {
-    for (let from = 0; from < part.length; ) {
+    for (let from = 0; from < part.length;) {
       const piece = part.subarray(from, from + COPIED_BYTES - (end % COPIED_BYTES));
       whole.set(piece, end);
       from += piece.length;

@@ -1,7 +1,7 @@
 /** The main thread's side of a worker. Sends operations in order and waits for their results. */
 import { isBuiltin } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { InFlightMap, UnsupportedRuntimeError } from '@mosaik/primitives';
+import { InFlightMap, toError, UnsupportedRuntimeError } from '@mosaik/primitives';
 import { describe, type SqliteFailure } from './failure.ts';
 import type { Reply, RequestMessage, WorkerRequest } from './worker-server.ts';
 
@@ -40,7 +40,7 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
   constructor(program: URL, name: string) {
     if (!isBuiltin('node:sqlite'))
       throw new UnsupportedRuntimeError(
-        'storage in SQLite needs the module node:sqlite, which this runtime does not have. Use Node 22.13 or newer, or storage in memory',
+        'storage in SQLite needs the module node:sqlite, which this runtime does not have. Use Node 26 or newer, or storage in memory',
       );
     // Do not inherit the flags of the process: those for its own input (`--input-type`) make a worker with a file fail.
     this.#worker = new Worker(program, { name, execArgv: [] });
@@ -48,7 +48,7 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
     this.#worker.on('message', (message: unknown) => {
       if (Array.isArray(message)) this.#settle(message as readonly Reply<V, F>[]);
     });
-    this.#worker.on('error', (error) => this.#end(`the worker failed: ${describe(error)}`));
+    this.#worker.on('error', (thrown) => this.#end(`the worker failed: ${describe(toError(thrown))}`));
     this.#worker.on('exit', () => this.#end('the worker has ended'));
     // The worker keeps the process alive only while operations are pending.
     this.#worker.unref();

@@ -46,6 +46,6 @@ export function serve<W>(answer: (requests: readonly WorkerRequest<W>[]) => void
 }
 
 /** Sends results to the main thread, and transfers the given buffers. */
-export function sendReplies(replies: readonly Reply<unknown, object>[], transfer?: ArrayBuffer[]): void {
+export function sendReplies(replies: readonly Reply<unknown, object>[], transfer: ArrayBuffer[] = []): void {
   if (replies.length > 0) parentPort?.postMessage(replies, transfer);
 }

@@ -126,7 +126,7 @@ async function requireReplica(
   replay: Replay<unknown>,
   { context, network: { runtime }, signal }: Reading,
 ): Promise<void> {
-  for (let seenAtMs = runtime.now(); runtime.now() - seenAtMs < context.settings.timeoutMs; ) {
+  for (let seenAtMs = runtime.now(); runtime.now() - seenAtMs < context.settings.timeoutMs;) {
     await sleep(runtime, LOOK_EVERY_MS, { signal });
     const hasData = replay.stats.waitingBytes > 0 || replay.when().caughtUp().isMet;
     if (hasData || replay.why().facts['answered'] !== 0) seenAtMs = runtime.now();

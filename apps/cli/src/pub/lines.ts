@@ -57,7 +57,7 @@ function split(bytes: Buffer): Line[] {
 /** Like {@link split}, for a chunk in which at least one line is not valid UTF-8. */
 function splitBytes(bytes: Buffer): Line[] {
   const lines: Line[] = [];
-  for (let from = 0; from <= bytes.length; ) {
+  for (let from = 0; from <= bytes.length;) {
     const at = bytes.indexOf(NEWLINE, from);
     const to = at < 0 ? bytes.length : at;
     lines.push(decoded(bytes.subarray(from, to)));

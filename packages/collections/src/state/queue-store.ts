@@ -93,7 +93,7 @@ export class QueueStore implements EntryStore {
   /** The highest priority first; among equals, the oldest. */
   *entriesFromMax({ from, until }: Priorities = {}): Generator<QueueEntry, undefined, void> {
     const table = this.#table.clone();
-    for (let end = startOf(until); ; ) {
+    for (let end = startOf(until); ;) {
       const priority = yield* untilLongRun(table.entries({ from: startOf(from), until: end, reverse: true }));
       if (priority === undefined) return;
       for (const [place, entry] of table.entries({

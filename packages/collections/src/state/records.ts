@@ -118,7 +118,7 @@ export class Memory {
   starts(): readonly number[] {
     const { view, writers, end } = this;
     const starts: number[] = [];
-    for (let start = 0; start < end; ) {
+    for (let start = 0; start < end;) {
       const next = start + HEADER > end ? Number.POSITIVE_INFINITY : start + lengthAt(view, start);
       if (next > end || writers[view.getUint16(start + WRITER)] === undefined)
         throw new DecodeError('malformed', 'an incomplete entry of a table');

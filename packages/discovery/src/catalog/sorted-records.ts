@@ -79,7 +79,7 @@ export class SortedRecords {
     const page = this.#pageOf(peer);
     const records = this.#pages[page] ?? [];
     let index = 0;
-    for (let end = records.length; index < end; ) {
+    for (let end = records.length; index < end;) {
       const middle = (index + end) >> 1;
       if ((records[middle] as PeerRecord).entry.peer < peer) index = middle + 1;
       else end = middle;
@@ -91,7 +91,7 @@ export class SortedRecords {
   /** Returns the last page that begins at or before a peer, or the first page. */
   #pageOf(peer: PeerId): number {
     let page = 0;
-    for (let end = this.#pages.length; end - page > 1; ) {
+    for (let end = this.#pages.length; end - page > 1;) {
       const middle = (page + end) >> 1;
       if (((this.#pages[middle] as RecordPage)[0] as PeerRecord).entry.peer <= peer) page = middle;
       else end = middle;

@@ -10,7 +10,7 @@ const RENDEZVOUS = 'a'.repeat(64) as UniqueId;
 /** Returns the nodes that can be reached from the first one over found addresses, in either direction. */
 function connectedTo(first: string, found: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
   const reached = new Set([first]);
-  for (let before = 0; before < reached.size; ) {
+  for (let before = 0; before < reached.size;) {
     before = reached.size;
     for (const [node, others] of found)
       if (reached.has(node) || others.some((other) => reached.has(other)))

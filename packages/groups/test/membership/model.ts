@@ -246,7 +246,7 @@ function historyOf(
   cameFrom: ReadonlyMap<string, { readonly what: string; readonly from: string | undefined }>,
 ): readonly string[] {
   const history: string[] = [];
-  for (let key: string | undefined = last; key !== undefined; ) {
+  for (let key: string | undefined = last; key !== undefined;) {
     const step = cameFrom.get(key);
     history.unshift(`${step?.what} (${key})`);
     key = step?.from;

@@ -75,7 +75,7 @@ describe('an idle group', () => {
   it('does not delay the strong queries of a follower', () =>
     inWorld({ seed: 1, network: { latencyMs: 7, jitterMs: 1 } }, async (world) => {
       const { followers } = await resting(world, 3);
-      for (const untilMs = world.now + 15_000; world.now < untilMs; ) {
+      for (const untilMs = world.now + 15_000; world.now < untilMs;) {
         const startedAtMs = world.now;
         await followers[0].group.query({ get: 'x' }, 'strong');
         expect(world.now - startedAtMs).toBeLessThan(50);

@@ -78,7 +78,7 @@ it('other events run while a page with slow metrics is created', async () => {
   let turns = 0;
   node.metrics.observe('slow', {}, () => {
     setImmediate(() => turns++);
-    for (const endMs = performance.now() + 6; performance.now() < endMs; );
+    for (const endMs = performance.now() + 6; performance.now() < endMs;);
     return [];
   });
   node.metrics.observe('turns', {}, () => [{ value: turns }]);

@@ -253,7 +253,7 @@ class CanonicalEncoder {
     const middle = (from + to) >>> 1;
     const left = yield* this.#sorted(from, middle, compare);
     const right = yield* this.#sorted(middle, to, compare);
-    for (let inLeft = 0, inRight = 0; order.length < to - from; ) {
+    for (let inLeft = 0, inRight = 0; order.length < to - from;) {
       const a = left[inLeft];
       const b = right[inRight];
       const isLeft = b === undefined || (a !== undefined && compare(a, b) <= 0);

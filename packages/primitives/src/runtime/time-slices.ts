@@ -97,7 +97,7 @@ export class TimeSlices {
 
   async #resumeAll(): Promise<void> {
     this.#isResuming = true;
-    for (let limit = this.#limits.resumed; this.#paused > 0; )
+    for (let limit = this.#limits.resumed; this.#paused > 0;)
       limit = Math.max(limit, 2 * (await this.#resumeSome(Math.min(this.#paused, limit))));
     this.#isResuming = false;
   }

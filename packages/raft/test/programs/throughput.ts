@@ -40,7 +40,7 @@ function measure(batch: number, count: number): number {
 }
 
 function settle(): void {
-  for (let isBusy = true; isBusy; ) {
+  for (let isBusy = true; isBusy;) {
     isBusy = false;
     for (const member of members.values()) isBusy = carryOut(member, member.takeOutput()) || isBusy;
   }

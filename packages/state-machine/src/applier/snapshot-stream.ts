@@ -87,7 +87,7 @@ class ChunkSplitter {
   }
 
   *push(bytes: Uint8Array): Generator<Uint8Array, void, void> {
-    for (let from = 0; from < bytes.length; ) {
+    for (let from = 0; from < bytes.length;) {
       const count = Math.min(bytes.length - from, this.#size - this.#length);
       this.#piece.set(bytes.subarray(from, from + count), this.#length);
       this.#length += count;
@@ -125,7 +125,7 @@ export class StreamReader {
    * @throws {SnapshotFormatError} when the snapshot is malformed or ends early.
    */
   async *chunks(runtime?: Runtime): AsyncGenerator<Uint8Array, void, void> {
-    for (let bytes = 0; ; ) {
+    for (let bytes = 0; ;) {
       const length = await this.#length(MACHINE_CHUNK_BYTES_MAX + 1);
       if (length === 0) break;
       yield await this.#take(length - 1);
@@ -151,7 +151,7 @@ export class StreamReader {
   /** Returns a copy of the next bytes. For a large part, memory grows with the received data, not with the claimed length. */
   async #take(count: number): Promise<Uint8Array> {
     let taken = new Uint8Array(Math.min(count, TRUSTED_BYTES_MAX));
-    for (let length = 0; length < count; ) {
+    for (let length = 0; length < count;) {
       if (await this.#isAtEnd()) throw new SnapshotFormatError('the snapshot ends early');
       if (length === taken.length) taken = new Uint8Array(taken.buffer.transfer(Math.min(count, 2 * length)));
       const part = this.#piece.subarray(this.#offset, this.#offset + taken.length - length);

@@ -71,7 +71,7 @@ export class MemoryLogState {
 
   trim(below: Sequence): void {
     this.#first = Math.min(Math.max(below, this.#first), this.#next);
-    for (let block = this.#blocks[this.#head]; block !== undefined && block.next <= this.#first; ) {
+    for (let block = this.#blocks[this.#head]; block !== undefined && block.next <= this.#first;) {
       this.#bytes -= block.bytes.length;
       this.#blocks[this.#head++] = undefined;
       block = this.#blocks[this.#head];

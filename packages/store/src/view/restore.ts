@@ -108,7 +108,7 @@ async function trySnapshots(options: Restore, held: readonly HeldViewSnapshot[])
     wasInterrupted ||= !(error instanceof DecodeError);
     options.onRefused(peer, error);
   };
-  for (let rest = usefulOf(options, held); !signal.aborted; ) {
+  for (let rest = usefulOf(options, held); !signal.aborted;) {
     const newest = newestOf(rest);
     if (newest === undefined) return !wasInterrupted;
     const { head: wanted, peers } = newest;

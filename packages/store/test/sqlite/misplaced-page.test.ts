@@ -36,7 +36,7 @@ async function misplacePage(place: Place, to: number, from: number): Promise<num
 /** Returns the numbers of the blocks that a reader receives if it skips each damaged range. */
 async function readable(log: StoreLog, from: number): Promise<number[]> {
   const numbers: number[] = [];
-  for (let offset = from * SIZE; offset < BLOCKS * SIZE; ) {
+  for (let offset = from * SIZE; offset < BLOCKS * SIZE;) {
     try {
       const blocks = await log.read(offset, 1_000_000);
       numbers.push(...blocks.map(({ timeMs }) => timeMs));

@@ -36,7 +36,7 @@ export class Intervals<Item> {
   }
 
   #find(interval: Interval, onFound: (item: Item) => void, first: number, end: number): void {
-    for (let start = first; start < end; ) {
+    for (let start = first; start < end;) {
       const root = (start + end) >>> 1;
       const entry = this.#entries[root];
       if (entry === undefined || isBelow(this.#highest[root], interval.low)) return;

@@ -10,7 +10,7 @@ const text = 'x'.repeat(10_000);
 /** Sends until the link has been full for some time. Returns the number of messages. */
 async function fill(environment: TransportEnvironment, link: Link<Numbered>): Promise<number> {
   let sent = 0;
-  for (let failedAttempts = 0; failedAttempts < 20; ) {
+  for (let failedAttempts = 0; failedAttempts < 20;) {
     if (link.trySend({ n: sent, text })) {
       sent++;
       failedAttempts = 0;

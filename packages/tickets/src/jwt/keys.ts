@@ -3,8 +3,8 @@ import {
   createPrivateKey,
   createPublicKey,
   createSecretKey,
-  type JsonWebKey,
   KeyObject,
+  type webcrypto,
   X509Certificate,
 } from 'node:crypto';
 import { InvalidArgumentError, toError } from '@mosaik/primitives';
@@ -15,7 +15,7 @@ const KEY_TEXT = /---- ?BEGIN |"kty"|^\s*(ssh-(rsa|ed25519)|ecdsa-sha2-)/;
 const DER_SEQUENCE = 0x30;
 
 /** A JSON Web Key, with its id and algorithm if it has them. */
-export type Jwk = JsonWebKey & { readonly kid?: string; readonly alg?: string };
+export type Jwk = webcrypto.JsonWebKey & { readonly kid?: string; readonly alg?: string };
 
 /** The material of a key: a `KeyObject`, a JSON Web Key, a key in PEM form, or the bytes of a secret. */
 export type JwtKeyMaterial = KeyObject | Jwk | string | Uint8Array;

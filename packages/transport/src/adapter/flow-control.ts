@@ -64,13 +64,15 @@ interface WindowsOptions {
   readonly streamWindowBytes?: number;
 }
 
-/** The members of a Yamux 8.0.1 stream that {@link FlowControl} uses. */
+/** The members of a Yamux 8.0.16 stream that {@link FlowControl} uses. */
 interface YamuxStream {
   sendWindowUpdate: () => void;
   getRTT: () => number;
   recvWindow: number;
   recvWindowCapacity: number;
   readonly state: number;
+  /** A paused stream grants nothing, so its window must not change. */
+  readonly paused?: boolean;
 }
 
 /** How fast a stream has been read recently. */
@@ -89,7 +91,7 @@ interface Pace {
  * trip, up to `streamWindowBytes`. Yamux's own algorithm measures time in whole milliseconds, so it treats nearby peers as distant ones and
  * gives each stream the maximum. A slow stream gets less than its share, because 1 MiB takes 8 s at 1 Mbit/s.
  *
- * Yamux also sends a window update after every read. Each costs an encrypted message and a write, which together take a fifth of the time
+ * Each window update costs an encrypted message and a write. With one after every read, they take a fifth of the time
  * that a receiver spends on bulk data. The specification requires only that the window does not run empty, so this class sends an update
  * when {@link UPDATE_SHARE} of the window is used.
  */
@@ -118,7 +120,7 @@ export class FlowControl {
     // Disables Yamux's own window growth, which depends on this value.
     stream.getRTT = () => -1;
     stream.sendWindowUpdate = (): void => {
-      if (stream.state === ESTABLISHED) {
+      if (stream.state === ESTABLISHED && !stream.paused) {
         const usedBytes = stream.recvWindow - stream.recvWindowCapacity;
         const isLow = usedBytes >= Math.min(stream.recvWindow, this.#options.sharedBytes) * UPDATE_SHARE;
         if (!isLow && !this.#isSlow(pace, usedBytes)) return;

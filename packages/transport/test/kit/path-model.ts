@@ -36,7 +36,8 @@ export class PathModel {
   readonly #windows: SendWindow[] = [];
   #longestRttMs = 0;
 
-  add({ there, back, readAtMs = (atMs) => atMs, isOld, creditBytes = 4 * 2 ** 20 }: FlowOptions): void {
+  add({ there, back, readAtMs = (atMs) => atMs, isOld, ...options }: FlowOptions): void {
+    let { creditBytes = 4 * 2 ** 20 } = options;
     const rttMs = there.delayMs + back.delayMs;
     let lastReadMs = 0;
     const ping = (): void => {

@@ -52,7 +52,7 @@ async function msUntilCalm(nodes: readonly Child[]): Promise<number> {
     if (times === undefined) throw new Error(`the network has not recovered within ${LIMIT_MS} ms`);
     return { cpuMs: times.reduce((sum, ms) => sum + ms), atMs: performance.now() };
   };
-  for (let before = await sample(); ; ) {
+  for (let before = await sample(); ;) {
     await setTimeout(SAMPLE_MS);
     const after = await sample();
     if (after.cpuMs - before.cpuMs < CALM_CORES * (after.atMs - before.atMs)) return before.atMs - startMs;

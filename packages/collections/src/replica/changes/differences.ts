@@ -43,7 +43,7 @@ class Comparison {
   }
 
   *read(): Differences {
-    for (let index = 0; index < SHARED_MAX; ) {
+    for (let index = 0; index < SHARED_MAX;) {
       if (index === this.#found.length) {
         const { done, value } = (this.#rest as Differences).next();
         if (done === true) return;

@@ -127,7 +127,7 @@ export class TiedEntries {
     // The determinism guard fails the member if `apply` schedules a callback.
     await Promise.resolve();
     const search = () => this.#removed.values().flatMap((removed) => Iterator.from(removed));
-    for (let entries = search(); this.#removed.length > 0; ) {
+    for (let entries = search(); this.#removed.length > 0;) {
       await yieldNow(replica.runtime);
       while (this.#skipped !== undefined) await this.#receiveSkipped();
       const { batch, isLast } = nextBatchOf(entries);

@@ -150,7 +150,7 @@ export async function readCommands(
   machine: StateMachine,
   options: ReadOptions,
 ): Promise<LoggedCommands> {
-  for (let upTo = 0 as LogIndex; ; ) {
+  for (let upTo = 0 as LogIndex; ;) {
     try {
       const after = Math.max(upTo, options.after ?? 0) as LogIndex;
       return { commands: await readAfter(stored, machine, { ...options, after }), upTo };
@@ -171,7 +171,7 @@ async function readAfter(
   { after = 0 as LogIndex, to, commit }: ReadOptions,
 ): Promise<readonly LoggedCommand[]> {
   const reading = new LineageReading(machine, commit);
-  for (let next = (after + 1) as LogIndex; next <= to; ) {
+  for (let next = (after + 1) as LogIndex; next <= to;) {
     const entries = await stored.read({ from: next, to, maxBytes: READ_BYTES });
     if (entries.length === 0) break;
     for (const entry of entries) reading.take(entry);

@@ -266,7 +266,7 @@ export class Share {
 
   /** Gives the waiting data to idle members, in equal parts if there is little. */
   #distribute(): void {
-    for (let index = 0; index < this.#idle.length; ) {
+    for (let index = 0; index < this.#idle.length;) {
       if ((this.#waiting.length === 0 && this.#rejected.first === undefined) || this.#isOver) break;
       if (this.#serve(this.#idle[index] as ShareMember)) this.#idle.splice(index, 1);
       else index++;

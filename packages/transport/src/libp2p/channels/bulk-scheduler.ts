@@ -121,7 +121,7 @@ export class BulkScheduler {
   #run(sender: WaitingSender): number {
     const burstBytes = this.#burstBytes();
     this.#waiting.delete(sender);
-    for (let sentBytes = 0; ; ) {
+    for (let sentBytes = 0; ;) {
       const bytes = sender.go();
       sentBytes += bytes;
       if (bytes === 0 || sentBytes + bytes > burstBytes || !this.#waiting.delete(sender)) return sentBytes;

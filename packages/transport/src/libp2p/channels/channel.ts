@@ -5,7 +5,7 @@ import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../l
 import { lengthOf, splitAt } from '../../link/chunks.ts';
 import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import type { Priority } from '../../protocol.ts';
-import { type DirectSource, sendChunks } from '../yamux/muxer.ts';
+import { controlWindow, type DirectSource, sendChunks } from '../yamux/muxer.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
 import type { SendWindow } from './send-window.ts';
 import { reportSent, type Traffic } from './traffic.ts';
@@ -75,7 +75,7 @@ class StreamChannel implements Channel, WaitingSender {
     this.#stream = stream;
     this.#context = context;
     this.#events = events;
-    context.windows.tune(stream);
+    controlWindow(stream, context.windows);
     if (!context.isBackground) context.traffic.linksInUse++;
     this.setIdle(false);
     stream.onBytes = (bytes) => this.#onBytes(bytes);

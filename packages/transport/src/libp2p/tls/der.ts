@@ -47,7 +47,7 @@ function lengthBytes(length: number): readonly number[] {
  */
 export function elementsOf(content: Uint8Array): DerElement[] {
   const elements: DerElement[] = [];
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const next = readElement(content, at);
     elements.push(next);
     at += next.whole.length;

@@ -8,6 +8,7 @@ import { readHeader as readUint32, writeHeader as writeUint32 } from '../../link
 const HEADER_BYTES = 12;
 /** Type of the frames that have data. The `length` of other frames is a value, and nothing follows their header. */
 export const DATA = 0;
+export const WINDOW_UPDATE = 1;
 const VERSION = 0;
 /** The flags SYN and ACK, which apply before the data of a frame. FIN and RST apply after it. */
 const OPENING_FLAGS = 0b11;
@@ -78,7 +79,7 @@ export class FrameReader {
   /** @throws {DecodeError} when a frame has an unknown version. */
   push(chunk: Uint8Array): void {
     const end = chunk.length;
-    for (let offset = 0; offset < end; )
+    for (let offset = 0; offset < end;)
       offset =
         this.#rest === undefined
           ? this.#readHeader(chunk, offset)

@@ -2,9 +2,9 @@ import type { Connection, MessageStream, Stream, StreamMuxer, StreamMuxerFactory
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux';
 import { DecodeError, type Runtime, systemRuntime } from '@mosaik/primitives';
 import { Uint8ArrayList } from 'uint8arraylist';
-import { ESTABLISHED } from '../../adapter/flow-control.ts';
+import { ESTABLISHED, type FlowControl } from '../../adapter/flow-control.ts';
 import { joinLastChunks } from '../../link/channel.ts';
-import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader } from './frames.ts';
+import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader, WINDOW_UPDATE } from './frames.ts';
 
 /** Value of a ping whose answer contains the time of its arrival, instead of this value. Yamux counts its own pings from 0. */
 const TIMED_PING = 0xffff_ffff;
@@ -17,7 +17,7 @@ export interface DirectSource {
   onBytes?: ((bytes: Uint8Array) => void) | undefined;
 }
 
-/** The members of a muxer of Yamux 8.0.3 that this module uses. */
+/** The members of a muxer of Yamux 8.0.16 that this module uses. */
 interface YamuxMuxer {
   readonly streams: readonly YamuxStream[];
   onData(data: Uint8Array | Uint8ArrayList): void;
@@ -34,6 +34,8 @@ interface YamuxStream extends Stream, DirectSource, Pick<YamuxMuxer, 'sendFrame'
   readonly state: number;
   readonly readBuffer: { readonly bufs: Uint8Array[] };
   sendWindowCapacity: number;
+  readonly paused: boolean;
+  readonly recvWindow: number;
   recvWindowCapacity: number;
   sendWindowUpdate(): void;
 }
@@ -133,6 +135,20 @@ export function sendPing(connection: Connection, onAnswer: (arrivedAtMs: number)
     if (!onAnswer(arrivedAtMs)) throw new DecodeError('malformed', 'an answer without a ping');
   };
   muxer.sendPing(TIMED_PING);
+}
+
+/** Lets `windows` decide when a stream grants more data. Yamux itself would wait until half of the window is used, and a slow reader would seem stalled. */
+export function controlWindow(readable: Stream, windows: FlowControl): void {
+  const stream = readable as YamuxStream;
+  const { sendWindowUpdate } = stream;
+  stream.sendWindowUpdate = () => {
+    if (stream.state !== ESTABLISHED || stream.paused) return sendWindowUpdate.call(stream);
+    const length = stream.recvWindow - stream.recvWindowCapacity;
+    if (length <= 0) return;
+    stream.recvWindowCapacity += length;
+    stream.sendFrame({ type: WINDOW_UPDATE, flag: 0, streamID: stream.streamId, length });
+  };
+  windows.tune(stream);
 }
 
 /** Like `send` of a writable stream from {@link createMuxers}. `length` is the number of bytes in all chunks. */

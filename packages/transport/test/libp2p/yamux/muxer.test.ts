@@ -3,9 +3,17 @@ import { multiaddrConnectionPair } from '@libp2p/utils';
 import { yamux } from '@libp2p/yamux';
 import { Uint8ArrayList } from 'uint8arraylist';
 import { describe, expect, it } from 'vitest';
+import { FlowControl } from '../../../src/adapter/flow-control.ts';
 import { DATA, encodeFrame } from '../../../src/libp2p/yamux/frames.ts';
-import { createMuxers, type DirectSource, sendChunks, sendPing } from '../../../src/libp2p/yamux/muxer.ts';
+import {
+  controlWindow,
+  createMuxers,
+  type DirectSource,
+  sendChunks,
+  sendPing,
+} from '../../../src/libp2p/yamux/muxer.ts';
 import { freeWhenSent } from '../../../src/link/buffer-lease.ts';
+import { manualRuntime } from '../../kit/manual-runtime.ts';
 
 const WINDOW_BYTES = 256 * 1024;
 const OPTIONS = { enableKeepAlive: false, streamOptions: { maxStreamWindowSize: WINDOW_BYTES } };
@@ -177,5 +185,46 @@ describe('the muxer', () => {
     );
     await closed;
     expect(ourConnection.status).toBe('aborted');
+  });
+});
+
+describe('the flow control of a real Yamux stream', () => {
+  /** Returns a stream whose window is controlled, and a function that lets data arrive and returns the credit of the sender. */
+  async function controlled() {
+    const { ours, ourConnection } = await connect();
+    const runtime = manualRuntime();
+    const window = ours as unknown as { readonly recvWindow: number; readonly recvWindowCapacity: number };
+    controlWindow(ours, new FlowControl({ runtime, rttMs: () => 1 }));
+    (ours as DirectSource).onBytes = () => {};
+    const arrive = (length: number): number => {
+      const header = { type: DATA, flag: 0, streamID: Number(ours.id), length };
+      (ourConnection as DirectSource).onBytes?.(encodeFrame(header, [new Uint8Array(length)]).subarray());
+      return window.recvWindowCapacity;
+    };
+    return { ours, runtime, window, arrive };
+  }
+
+  it('grants more data before half of the window is used', async () => {
+    const { runtime, arrive } = await controlled();
+    await runtime.advance(100);
+    expect(arrive(WINDOW_BYTES / 4)).toBeLessThan(WINDOW_BYTES);
+    expect(arrive(WINDOW_BYTES / 8)).toBeGreaterThanOrEqual(WINDOW_BYTES - 1);
+  });
+
+  it('shows the progress of a slow reader', async () => {
+    const { runtime, arrive } = await controlled();
+    await runtime.advance(1_000);
+    expect(arrive(20_000)).toBe(WINDOW_BYTES);
+  });
+
+  it('neither grants data nor changes the window while the stream is paused', async () => {
+    const { ours, runtime, window, arrive } = await controlled();
+    ours.addEventListener('message', () => {});
+    ours.pause();
+    await runtime.advance(10);
+    expect(arrive(WINDOW_BYTES - 1)).toBe(0);
+    expect(window.recvWindow).toBe(WINDOW_BYTES);
+    ours.resume();
+    expect(window.recvWindowCapacity).toBeGreaterThanOrEqual(WINDOW_BYTES);
   });
 });

@@ -45,6 +45,11 @@ const ALGORITHMS: Readonly<Record<JwtAlgorithm, Algorithm>> = {
 /** Names of all algorithms. */
 export const algorithmNames: readonly JwtAlgorithm[] = Object.keys(ALGORITHMS) as JwtAlgorithm[];
 
+/** Returns the name that this package uses. WebCrypto calls EdDSA `Ed25519`, as in RFC 9864. */
+export function usualName(name: string | undefined): string | undefined {
+  return name === 'Ed25519' ? 'EdDSA' : name;
+}
+
 /** Whether a key can be used with an algorithm. */
 export function fits(name: JwtAlgorithm, key: KeyObject): boolean {
   const { keyType, curve, minSize = 0 } = ALGORITHMS[name];

@@ -50,6 +50,24 @@ describe.each(algorithmNames)('%s', (alg) => {
   });
 });
 
+it('accepts keys and tokens that call EdDSA Ed25519, as WebCrypto does', async () => {
+  const { privateKey, publicKey } = keyPairs.EdDSA;
+  const jwkOf = (key: typeof publicKey) => ({ ...key.export({ format: 'jwk' }), alg: 'Ed25519' });
+  const rules = jwtRules({ signature: 'test/1', keys: jwkOf(publicKey) });
+  const issued = jwtIssuer({ key: jwkOf(privateKey), network: NETWORK }).issue(peer.peer);
+  expect(await explainTicket(rules, issued, peer)).toBeUndefined();
+  const token = await new SignJWT()
+    .setProtectedHeader({ alg: 'Ed25519' })
+    .setSubject(peer.peer)
+    .setAudience(audienceOf(peer.network))
+    .setIssuedAt()
+    .setExpirationTime('1h')
+    .sign(privateKey);
+  expect(await explainTicket(rules, jwtTicket(token), peer)).toBeUndefined();
+  const others = jwtRules({ signature: 'test/1', keys: keyPairs.HS256.publicKey });
+  expect(await explainTicket(others, jwtTicket(token), peer)).toMatch(/no trusted key has its algorithm/);
+});
+
 const RFC_CLAIMS =
   'eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ';
 

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
+import { requireSupportedRuntime } from 'mosaik/transport/libp2p';
 import { SAMPLE_ORDERS } from './files.ts';
 import { nowMs } from './journal.ts';
 import { type OrderFile, readOrders } from './orders.ts';
@@ -54,9 +55,11 @@ export class DemoInputError extends Error {
  * Runs the demo on this machine. Returns whether all checks of the report succeeded.
  *
  * @throws {DemoInputError} when the input cannot be read, or has fewer orders than there are traders.
+ * @throws {UnsupportedRuntimeError} when this version of Node is too old.
  */
 export async function runDemo(options: DemoOptions): Promise<boolean> {
   const { input = SAMPLE_ORDERS, isJson = false, stdout, stderr, signal } = options;
+  requireSupportedRuntime();
   const file = ordersIn(input);
   const startMs = nowMs();
   const screen = isJson ? silent : createScreen({ stdout, startMs, now: nowMs });

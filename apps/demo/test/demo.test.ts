@@ -283,3 +283,10 @@ it('the traders get the orders of an input that can be read only once', async ()
   await expect(running).rejects.toThrow('no cluster in this test');
   expect(readOrders(text).orders).toEqual(orders);
 });
+
+it('the demo refuses an old Node before it starts a process', async () => {
+  using _ = vi.spyOn(process, 'versions', 'get').mockReturnValue({ ...process.versions, node: '24.24.0' });
+  const [stdout, signal] = [new PassThrough(), AbortSignal.abort()];
+  await expect(runDemo({ stdout, stderr: stdout, signal })).rejects.toThrow('mosaik needs Node 26');
+  expect(stdout.readableLength).toBe(0);
+});

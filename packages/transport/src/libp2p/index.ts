@@ -4,6 +4,7 @@
 import { stateFile as openStateFile } from '#platform/files';
 import { identityOf as deriveIdentity } from '#platform/identity';
 import { LOOPBACK as loopback } from '#platform/network';
+import { requireSupportedRuntime as requireRuntime } from '#platform/runtime-support';
 import type { SecretKey } from '../secret-key.ts';
 import type { Address } from '../transport.ts';
 import type { Identity } from './identity.ts';
@@ -23,6 +24,13 @@ export const identityOf: (secret: SecretKey | Uint8Array | string) => Promise<Id
 
 /** Stores a text in a file that only its owner can read. The folder must exist. Browsers have no files. */
 export const stateFile: (path: string) => StateFile = openStateFile;
+
+/**
+ * Checks the runtime, as each transport does when it starts. Call it before you start other processes.
+ *
+ * @throws {UnsupportedRuntimeError} when this version of Node, Bun, Deno or the browser is too old.
+ */
+export const requireSupportedRuntime: () => void = requireRuntime;
 
 /** Addresses to listen on by default in a network that must not reach other machines. Browsers cannot listen, so there are none. */
 export const LOOPBACK: readonly Address[] = loopback;

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { longerOf, NO_PAUSES, type Pauses, takePauses, watchPauses } from './pauses.ts';
+import { longerOf, NO_PAUSES, type Pauses, stopWatchingPauses, takePauses, watchPauses } from './pauses.ts';
 
 /** A child process of the benchmark. It ends when this process ends, even after a crash. */
 export interface Child extends AsyncDisposable {
@@ -53,9 +53,12 @@ function recordPause({ pauseMs, workMs = 0 }: Reply): void {
 export async function withOwnPauses<T>(work: () => Promise<T>): Promise<T> {
   watchPauses();
   takePauses();
-  const result = await work();
-  recordPause(takePauses());
-  return result;
+  try {
+    return await work();
+  } finally {
+    recordPause(takePauses());
+    stopWatchingPauses();
+  }
 }
 
 /** Ignores the pauses that children report during `work`, such as the preparation of a load. */

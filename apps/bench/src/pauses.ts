@@ -11,6 +11,7 @@ export interface Pauses {
 export const NO_PAUSES: Pauses = { pauseMs: 0, workMs: 0 };
 
 let longest = NO_PAUSES;
+let timer: NodeJS.Timeout | undefined;
 /** Undefined unless pauses are measured. */
 let lastSample: ReturnType<typeof readClocks> | undefined;
 
@@ -18,7 +19,13 @@ let lastSample: ReturnType<typeof readClocks> | undefined;
 export function watchPauses(): void {
   if (lastSample !== undefined) return;
   lastSample = readClocks();
-  setInterval(sample, RESOLUTION_MS).unref();
+  timer = setInterval(sample, RESOLUTION_MS).unref();
+}
+
+/** Ends the measurement. A simulation in this process fails if the timer reads the real clock. */
+export function stopWatchingPauses(): void {
+  clearInterval(timer);
+  lastSample = undefined;
 }
 
 /** Returns the longest pauses since the last call, including the current turn. Zeros unless pauses are measured. */

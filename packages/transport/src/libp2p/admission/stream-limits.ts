@@ -7,7 +7,7 @@ import { MAX_STREAMS_PER_PROTOCOL } from '../node.ts';
 /** A peer may open the streams of this many seconds at once. With ten seconds, 120 KB of empty streams would stop the node for two. */
 const BURST_SECONDS = 2;
 
-/** The member of a Yamux 8.0.1 muxer that {@link StreamLimiter} replaces. Yamux calls it for each stream that the peer opens. */
+/** The member of a Yamux 8.0.16 muxer that {@link StreamLimiter} replaces. Yamux calls it for each stream that the peer opens. */
 interface YamuxMuxer {
   incomingStream(id: number): void;
 }

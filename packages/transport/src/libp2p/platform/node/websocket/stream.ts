@@ -40,7 +40,7 @@ export class WebSocketStream extends AbstractMessageStream {
     });
   }
 
-  /** Joins the data of a message, because the connection writes each piece separately. */
+  /** Joins the data of a message, so that the connection writes it in one piece. */
   override sendData(data: Uint8ArrayList): SendResult {
     const sentBytes = data.byteLength;
     // The connection can be closing while the multiplexer still sends window updates. `send` would throw.

@@ -173,7 +173,8 @@ describe('links in the docs', () => {
   const inFolders = [...folders('packages'), ...folders('apps')].map((folder) => `${folder}/README.md`);
   const ofTheWhole = readdirSync(ROOT);
   const pages = [...ofTheWhole, ...inDocs, ...inFolders].filter(
-    (file) => file.endsWith('.md') && existsSync(join(ROOT, file)),
+    // Generated pages exist only after `npm run docs`, and have anchors in HTML.
+    (file) => file.endsWith('.md') && !file.includes('/generated/') && existsSync(join(ROOT, file)),
   );
 
   it.each(pages)('of %s have a target', (page) => {

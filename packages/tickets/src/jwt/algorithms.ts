@@ -45,8 +45,8 @@ const ALGORITHMS: Readonly<Record<JwtAlgorithm, Algorithm>> = {
 /** Names of all algorithms. */
 export const algorithmNames: readonly JwtAlgorithm[] = Object.keys(ALGORITHMS) as JwtAlgorithm[];
 
-/** Returns the name that this package uses. WebCrypto calls EdDSA `Ed25519`, as in RFC 9864. */
-export function usualName(name: string | undefined): string | undefined {
+/** Returns the name of an algorithm as in {@link JwtAlgorithm}. WebCrypto calls EdDSA `Ed25519`, as in RFC 9864. */
+export function canonicalAlgorithm(name: string | undefined): string | undefined {
   return name === 'Ed25519' ? 'EdDSA' : name;
 }
 

@@ -8,7 +8,7 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { InvalidArgumentError, toError } from '@mosaik/primitives';
-import { algorithmNames, fits, type JwtAlgorithm, usualName } from './algorithms.ts';
+import { algorithmNames, canonicalAlgorithm, fits, type JwtAlgorithm } from './algorithms.ts';
 
 /** Matches keys in PEM, as JSON Web Keys, and in the formats of SSH. */
 const KEY_TEXT = /---- ?BEGIN |"kty"|^\s*(ssh-(rsa|ed25519)|ecdsa-sha2-)/;
@@ -50,7 +50,7 @@ export function readKey(name: string, given: JwtKey, use: 'sign' | 'verify'): Us
   const key = keyObjectOf(name, options.key, use);
   if (use === 'sign' && key.type === 'public')
     throw new InvalidArgumentError(name, 'must be a private key or a secret', 'a public key');
-  const wanted = usualName(options.alg ?? jwk?.alg);
+  const wanted = canonicalAlgorithm(options.alg ?? jwk?.alg);
   const alg = algorithmNames.find((one) => (wanted === undefined || one === wanted) && fits(one, key));
   if (alg === undefined)
     throw new InvalidArgumentError(name, 'must fit a supported algorithm', describe(key, wanted), {

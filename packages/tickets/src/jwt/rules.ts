@@ -18,7 +18,7 @@ import {
   requirePositive,
   type UniqueId,
 } from '@mosaik/primitives';
-import { usualName, verifyBytes } from './algorithms.ts';
+import { canonicalAlgorithm, verifyBytes } from './algorithms.ts';
 import { type JwtKey, readKey, type UsableKey } from './keys.ts';
 import { JWT_CLASS } from './ticket.ts';
 import { type DecodedToken, decodeToken } from './token.ts';
@@ -154,7 +154,7 @@ function failedSignature(
   const trusted = currentKeys();
   // The ticket is checked again later.
   if (trusted.length === 0) throw new Error('keys returned no key');
-  const ofAlgorithm = trusted.filter((key) => key.alg === usualName(alg));
+  const ofAlgorithm = trusted.filter((key) => key.alg === canonicalAlgorithm(alg));
   if (ofAlgorithm.length === 0) return `no trusted key has its algorithm (alg), ${alg}`;
   const keys = ofAlgorithm.filter((key) => kid === undefined || key.kid === undefined || key.kid === kid);
   if (keys.length === 0) return `no trusted key has its key id (kid), ${kid}`;

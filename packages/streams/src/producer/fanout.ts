@@ -198,8 +198,7 @@ export class Fanout {
     const persisted = this.#journalWriter?.current;
     const { hasCriteria } = this;
     if (hasCriteria) this.#select(sequence, datum);
-    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull)
-      this.#openBlock.filled();
+    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull) this.#filled();
     else this.#openBlock.added();
     return persisted;
   }
@@ -211,8 +210,14 @@ export class Fanout {
     const bytes = batch.fill(this.#writer, codec, count);
     this.#isReadingDatum = false;
     this.#next = this.#writer.next;
-    if (this.#writer.isFull) this.#openBlock.filled();
+    if (this.#writer.isFull) this.#filled();
     return bytes;
+  }
+
+  /** Criteria and journals cause much work for each block, so their blocks form no bursts. */
+  #filled(): void {
+    if (this.hasCriteria || this.#journalWriter !== undefined) this.#openBlock.filled();
+    else this.#openBlock.filled(this.#writer.bytes);
   }
 
   /** Evaluates the criteria with the original datum, before only its encoded form is left. */

@@ -16,6 +16,8 @@ const TURN_MS = 5;
  * All producers share it. A loop that sends to ten streams in turn reaches each of them so rarely that each datum would get its own block.
  */
 export class SealScheduler {
+  /** Number of blocks that the producers have filled so far. */
+  fullBlocks = 0;
   readonly #runtime: Runtime;
   readonly #waiting = new IndexedQueue<() => void>();
   #isScheduled = false;

@@ -138,6 +138,33 @@ it('a producer that sends from a timer does not wait for the turns of busy ones'
     expect(Math.max(...waits)).toBeLessThan(2_000);
   }));
 
+it.each([
+  { producers: 1, datumMs: 0, blocks: 4 },
+  { producers: 1, datumMs: 0.3, blocks: 1 },
+  { producers: 2, datumMs: 0, blocks: 1 },
+])(
+  'each of $producers busy producers fills $blocks blocks in a turn if a block takes $datumMs ms',
+  ({ producers, datumMs, blocks }) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { streams, host, transport } = (await startNodes(world, 'node')).node;
+      const now = transport.runtime.now.bind(transport.runtime);
+      let spentMs = 0;
+      Object.assign(transport.runtime, { now: () => now() + spentMs });
+      const weight = new Uint8Array(65_536);
+      const loops = definitions.slice(0, producers).map(async (definition) => {
+        const producer = streams.producer(definition, ONLINE);
+        const { counts, count } = turnCounter(host.runtime);
+        for (const n of range(0, 20)) {
+          count();
+          spentMs += datumMs;
+          await producer.send({ n, weight });
+        }
+        return Math.max(...counts);
+      });
+      expect(await Promise.all(loops)).toEqual(loops.map(() => blocks));
+    }).then(() => {}),
+);
+
 it.each(['send', 'sendMany'])(
   '%s lets other events run after a full block, even if the journal stores it at once',
   (method) =>

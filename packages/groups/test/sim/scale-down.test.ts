@@ -21,6 +21,16 @@ async function startFleet(world: World, syncMs = 1) {
   return { learners, voters: nodes.filter((node) => !learners.includes(node)) };
 }
 
+async function closeAll(world: World, nodes: readonly Node[], spreadMs = 0): Promise<void> {
+  await Promise.all(nodes.map(({ close }) => world.sleep(spreadMs * world.runtime.random()).then(close)));
+}
+
+async function executeCommand(world: World, { group }: Node): Promise<void> {
+  await withTimeout(world.runtime, { what: 'a command', timeoutMs: 10_000 }, (signal) =>
+    group.execute({ put: 'count', value: 0 }, { signal }),
+  );
+}
+
 it.for([
   { stallMs: 2_500 },
   { stallMs: 1_500, spreadMs: 1_000 },
@@ -35,15 +45,20 @@ it.for([
       inWorld({ seed, network: { latencyMs } }, async (world) => {
         const { voters, learners } = await startFleet(world, syncMs);
         if (stallMs > 0) for (const { host } of learners) host.stall(stallMs);
-        await Promise.all(
-          voters.map(({ close }) => world.sleep(spreadMs * world.runtime.random()).then(close)),
-        );
-        const { group } = learners[0] as Node;
-        await withTimeout(world.runtime, { what: 'a command', timeoutMs: 10_000 }, (signal) =>
-          group.execute({ put: 'count', value: 0 }, { signal }),
-        );
+        await closeAll(world, voters, spreadMs);
+        await executeCommand(world, learners[0] as Node);
       }),
     ),
+);
+
+it.for([36, 132])(
+  'voters on slow disks that all close wait while elections take longer than leaveTimeoutMs (seed %i)',
+  (seed) =>
+    inWorld({ seed, network: { latencyMs: 1 } }, async (world) => {
+      const { voters, learners } = await startFleet(world, 400);
+      await closeAll(world, voters);
+      await executeCommand(world, learners[0] as Node);
+    }),
 );
 
 it('voters on disk print an alert if they close before the learners have taken over', () =>

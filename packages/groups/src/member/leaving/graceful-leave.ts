@@ -204,14 +204,16 @@ export async function untilOut(
 
 /**
  * Calls `onEnd` after `leaveTimeoutMs`, of which `waitedMs` have passed. The time is extended while other members can take over a group that
- * would end with this one. For a group that would only stop, it is extended while votes keep moving.
+ * would end with this one. For a group that would only stop, it is extended while votes keep moving or elections
+ * take place. With slow disks, the elections after a transfer of leadership can take all of that time.
  */
 function startLimit(member: MemberContext, waitedMs: number, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
+  const progress = (): string => [member.works?.replica.status.term, ...votersOf(member)].join();
   let timer: Timer;
   const wait = (extensions: number): void => {
-    const before = votersOf(member).join();
-    const isAdvancing = (): boolean => quorumNeedsLearners(member) && votersOf(member).join() !== before;
+    const before = progress();
+    const isAdvancing = (): boolean => quorumNeedsLearners(member) && progress() !== before;
     const leftMs = Math.max(0, settings.leaveTimeoutMs - (extensions === 0 ? waitedMs : 0));
     timer = runtime.setTimer(leftMs, () =>
       extensions < EXTENSIONS_MAX && (canHandOver(member) || isAdvancing()) ? wait(extensions + 1) : onEnd(),

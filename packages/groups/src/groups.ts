@@ -334,7 +334,7 @@ class GroupsNode implements Groups {
       advertised[Symbol.dispose]();
     };
     // The other members would dial this node for as long as it advertises the group.
-    member.afterFailure = withdraw;
+    member.afterEnd = withdraw;
     const handle = new GroupHandle<Command, Result, Query, Answer>({
       member,
       durability: storage.durability,

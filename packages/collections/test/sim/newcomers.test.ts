@@ -4,7 +4,11 @@ import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
 
-it.for([1, 3].flatMap((count) => ['is new', 'has restarted'].map((past) => ({ count, past }))))(
+it.for(
+  [1, 3].flatMap((count) =>
+    ['is new', 'has reopened the map', 'has restarted'].map((past) => ({ count, past })),
+  ),
+)(
   '$count writers in memory that close wait for a node that $past and has no bond with them yet',
   ({ count, past }) =>
     inWorld({ seed: 1, network: { latencyMs: 40 } }, async (world) => {
@@ -15,6 +19,7 @@ it.for([1, 3].flatMap((count) => ['is new', 'has restarted'].map((past) => ({ co
       await maps[0]?.set('ada', 1);
       const startNext = (): Promise<Node> => startNode(world, 'next', undefined, 'a lasting key');
       let next = await startNext();
+      if (past === 'has reopened the map') await (await next.collections.open(Scores, options)).close();
       if (past === 'has restarted') {
         await next.collections.open(Scores, options);
         for (const part of [next.collections, next.groups, next.discovery, next.transport])
@@ -32,6 +37,26 @@ it.for([1, 3].flatMap((count) => ['is new', 'has restarted'].map((past) => ({ co
         await maps[index]?.close();
       });
       await Promise.all(closings);
+
+      const scores = await opening;
+      await scores.set('bob', 2);
+      expect([...scores.keys()]).toEqual(['ada', 'bob']);
+    }),
+);
+
+it.for([1, 40])(
+  'a map in memory keeps its entries if its last writer closes while the other one opens it again, with a latency of %i ms',
+  (latencyMs) =>
+    inWorld({ seed: 1, network: { latencyMs } }, async (world) => {
+      const [returning, last] = [await startNode(world, 'returning'), await startNode(world, 'last')];
+      const open = ({ collections }: Node) => collections.open(Scores);
+      const [atReturning, atLast] = await Promise.all([open(returning), open(last)]);
+      await atReturning.set('ada', 1);
+      await world.sleep(3_000);
+
+      await atReturning.close();
+      const opening = open(returning);
+      await atLast.close();
 
       const scores = await opening;
       await scores.set('bob', 2);

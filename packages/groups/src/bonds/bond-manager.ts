@@ -150,6 +150,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
         if (this.#members.get(group.id) !== member) return;
         for (const connection of this.#connections.inForce) connection.reportStatus(member.group);
       },
+      joinAgain: (peer) => this.#joinAgain(member, peer),
       leave: (reason) => this.#leave(member, reason),
     };
   }
@@ -245,6 +246,17 @@ export class BondManager implements ConnectionHost<BondConnection> {
     } else {
       this.#connections.begin(new BondConnection(this, link));
     }
+  }
+
+  async #joinAgain(member: BondedMember, peer: PeerId): Promise<void> {
+    const { group } = member;
+    const connection = this.#connections.get(peer);
+    // The refusal of an earlier proof may be older than this call.
+    await connection?.sessions.get(group.id)?.untilChanged();
+    if (connection === undefined || this.#members.get(group.id) !== member) return;
+    connection.join(group);
+    const session = connection.sessions.get(group.id);
+    if (session?.bond === undefined) await session?.untilChanged();
   }
 
   #leave(member: BondedMember, reason: string): void {

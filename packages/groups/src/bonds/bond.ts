@@ -102,6 +102,11 @@ export interface GroupBonds {
   readonly bonds: ReadonlyMap<PeerId, Bond>;
   /** Sends the new status to the other members. */
   statusChanged(): void;
+  /**
+   * Finds out whether a peer that has left the group, or is about to, has joined it again. Waits for the end of the present session, and then
+   * sends a new proof. Resolves when there is a bond, the peer has refused it, or there is no connection. Does not dial, and has no time limit.
+   */
+  joinAgain(peer: PeerId): Promise<void>;
   /** Notifies the other members that this one leaves, and ends all bonds. */
   leave(reason: string): void;
 }

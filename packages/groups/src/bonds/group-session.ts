@@ -39,6 +39,7 @@ export class GroupSession {
   #status: Uint8Array = new Uint8Array(0);
   #bond: LiveBond | undefined;
   #isOver = false;
+  #change: PromiseWithResolvers<void> | undefined;
 
   constructor(group: BondedGroup, host: GroupSessionHost) {
     this.group = group;
@@ -63,12 +64,20 @@ export class GroupSession {
     return this.#isOver;
   }
 
+  /** Resolves when the session gets its bond or ends. If it has a bond already, resolves when it ends. */
+  untilChanged(): Promise<void> {
+    this.#change ??= Promise.withResolvers();
+    return this.#change.promise;
+  }
+
   /** Creates the bond once both proofs and the bulk link exist. */
   establish(): void {
     const isProven = this.isOffered && this.theirChannel !== undefined;
     if (!isProven || this.#bond !== undefined || this.#isOver) return;
     if (this.#host.connection.bulkLink === undefined) return;
     this.#bond = new LiveBond(this, this.#host);
+    this.#change?.resolve();
+    this.#change = undefined;
     this.#host.onBonds(1);
     this.group.onBonded(this.#bond);
   }
@@ -93,6 +102,7 @@ export class GroupSession {
   end(end: BondEnd): void {
     invariant(!this.#isOver, 'the group session has already ended');
     this.#isOver = true;
+    this.#change?.resolve();
     if (this.#bond === undefined) return;
     this.#host.onBonds(-1);
     this.group.onEnded(this.#bond, end);

@@ -143,4 +143,9 @@ export abstract class MemberContext {
     const bonded = voters.filter((id) => id === this.current?.member || this.peers.of(id) !== undefined);
     return 2 * bonded.length > voters.length;
   }
+
+  /** See {@link GroupBonds.joinAgain}. */
+  async joinAgain(peer: PeerId): Promise<void> {
+    await this.bonds?.joinAgain(peer);
+  }
 }

@@ -23,7 +23,7 @@ import { LogReplacement } from './integrity/log-replacement.ts';
 import { closeUnlessStalled, reviewDisk } from './integrity/stalled-disk.ts';
 import type { StateHashes } from './integrity/state-hashes.ts';
 import { GracefulLeave, releaseLeavers, reportLastCommit, untilOut } from './leaving/graceful-leave.ts';
-import { awaitsNewcomer, awaitsReconnect, reportKeptVote } from './leaving/handover.ts';
+import { hasOthers, reportKeptVote } from './leaving/handover.ts';
 import { campaignEarly, EarlyElection } from './liveness/early-election.ts';
 import { PartialPartition } from './liveness/partial-partition.ts';
 import { Quiescence } from './liveness/quiescence.ts';
@@ -60,8 +60,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   readonly quiescence: Quiescence;
   readonly applyObserver: ApplyObserver<unknown>;
   failure: Error | undefined;
-  /** Called when this member has stopped for good because of an error. */
-  afterFailure: (() => void) | undefined;
+  /** Called when this member has left or failed, in the turn in which its bonds end. A later entry with the group would look like a new join. */
+  afterEnd: (() => void) | undefined;
   #ticks = 0;
   #maintenanceRuns = 0;
   #needsReview = true;
@@ -232,7 +232,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   onEnded(bond: Bond, end: BondEnd): void {
-    const member = this.peers.ended(bond, end, this.runtime.now())?.status.member;
+    const info = this.options.discovery.catalog.get(bond.peer);
+    const member = this.peers.ended(bond, end, this.runtime.now(), info)?.status.member;
     if (member !== undefined)
       this.#disconnected(member, { isGone: end.kind === 'lost' || end.kind === 'left' });
     this.changed();
@@ -309,16 +310,14 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.standing.value = 'failed';
     this.bonds?.leave('the member has failed');
     this.lineages.release();
-    this.afterFailure?.();
+    this.afterEnd?.();
     this.changed();
   }
 
   /** Transfers leadership and waits for the other members as far as necessary, until `hurry` is aborted. Then ends the member. */
   async leave(hurry: AbortSignal, forGood = false, waitedMs = 0): Promise<void> {
     this.leavesForGood = forGood;
-    const hasOthers =
-      this.works !== undefined && (this.peers.size > 0 || awaitsReconnect(this) || awaitsNewcomer(this));
-    if (this.state === 'running' && hasOthers && !hurry.aborted) {
+    if (this.state === 'running' && hasOthers(this) && !hurry.aborted) {
       this.standing.value = 'leaving';
       this.bonds?.statusChanged();
       this.changed();
@@ -334,6 +333,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');
     this.lineages.release();
+    this.afterEnd?.();
     await closeUnlessStalled(this, this.replacement);
     this.changed();
   }

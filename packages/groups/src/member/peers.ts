@@ -32,6 +32,8 @@ interface GonePeer extends Pick<BondedPeer, 'process'> {
   readonly status: MemberStatus;
   /** Whether the connection broke or will be replaced, as opposed to one side ending the bond. */
   readonly isLost: boolean;
+  /** Version of its catalog entry when the bond ended. */
+  readonly entryVersion: number | undefined;
 }
 
 /** Returns the status of a bond's other side. A member that may only read can neither vote nor take the place of another member. */
@@ -113,7 +115,12 @@ export class Peers {
   }
 
   /** Removes a bond. Returns its member, or undefined if there is another bond with the same member. */
-  ended(bond: Bond, { kind, code }: Pick<BondEnd, 'kind' | 'code'>, nowMs: number): BondedPeer | undefined {
+  ended(
+    bond: Bond,
+    { kind, code }: Pick<BondEnd, 'kind' | 'code'>,
+    nowMs: number,
+    info?: Pick<PeerInfo, 'version'>,
+  ): BondedPeer | undefined {
     const known = this.#byPeer.get(bond.peer);
     if (known?.bond !== bond) return undefined;
     if (this.peerOf(known.status.member) === bond.peer) this.#remember(known.status.member, bond.peer);
@@ -124,7 +131,8 @@ export class Peers {
     setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
     const atMs = bond.suspectedAtMs ?? nowMs;
     const isLost = kind === 'lost' || (kind === 'refused' && RECONNECTING.includes(code));
-    setNewest(this.#gone, bond.peer, { atMs, status, isLost, process: known.process }, GONE_MAX);
+    const gone = { atMs, status, isLost, process: known.process, entryVersion: info?.version.update };
+    setNewest(this.#gone, bond.peer, gone, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
   }
 
@@ -165,6 +173,12 @@ export class Peers {
     return lost.map(({ status }) => status);
   }
 
+  /** Returns the last status of each member that has left the group after a monotonic time, and whose peer has no new bond. */
+  leftAfter(timeMs: number): readonly MemberStatus[] {
+    const left = [...this.#gone.values()].filter(({ status, atMs }) => status.isLeaving && atMs > timeMs);
+    return left.map(({ status }) => status);
+  }
+
   /** Whether a member of a log lineage has left the group, as opposed to having lost its connection. */
   hasLeft(lineage: Lineage | undefined): boolean {
     return this.#gone.values().some(({ status }) => status.isLeaving && status.lineage?.id === lineage?.id);
@@ -178,6 +192,12 @@ export class Peers {
   /** Whether a peer runs another process than during its last bond, which has ended. */
   hasRestarted({ peer, process }: Pick<PeerInfo, 'peer' | 'process'>): boolean {
     return (this.#gone.get(peer)?.process ?? process) !== process;
+  }
+
+  /** Whether a peer has left the group, and its catalog entry has changed since. */
+  hasAnnouncedSinceLeaving({ peer, version }: Pick<PeerInfo, 'peer' | 'version'>): boolean {
+    const gone = this.#gone.get(peer);
+    return gone?.status.isLeaving === true && gone.entryVersion !== version.update;
   }
 
   get(peer: PeerId): BondedPeer | undefined {

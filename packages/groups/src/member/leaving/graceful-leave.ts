@@ -1,4 +1,4 @@
-import type { Timer } from '@mosaik/primitives';
+import { type Timer, withTimeout } from '@mosaik/primitives';
 import type { Configuration, ConfigurationInForce, Status } from '@mosaik/raft';
 import { type DecodedRecord, encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
 import { endangersRestart } from '../../membership/reconfiguration.ts';
@@ -11,6 +11,7 @@ import {
   canHandOver,
   mayTakeVote,
   quorumNeedsLearners,
+  recentLeavers,
   reportFailedHandover,
   voterState,
   votersOf,
@@ -194,12 +195,26 @@ export async function untilOut(
     () => {},
   );
   await isOutNow.wait({ signal }).catch(() => {});
+  if (await askRecentLeavers(member, signal)) await isOutNow.wait({ signal }).catch(() => {});
   if (!leaving.isReleased) reportFailedHandover(member, startedAtMs);
   await untilAnnounced(member, signal).catch(() => {});
   timer.cancel();
   // A combined signal with a pending wait is never collected, and neither is the member.
   limit.abort();
   leaving.stop();
+}
+
+/**
+ * Asks the nodes that have just left whether they have joined again, because their announcements may still be on the way. Those that have get a
+ * bond. Waits for their responses for up to an election timeout. Returns false if there was no such node.
+ */
+async function askRecentLeavers(member: MemberContext, signal: AbortSignal): Promise<boolean> {
+  const peers = recentLeavers(member);
+  if (peers.length === 0) return false;
+  const limit = { what: 'former members', timeoutMs: member.settings.electionTimeoutMs, signal };
+  const ask = (): Promise<unknown> => Promise.all(peers.map((peer) => member.joinAgain(peer)));
+  await withTimeout(member.runtime, limit, ask).catch(() => {});
+  return true;
 }
 
 /**

@@ -1,13 +1,16 @@
 // These rules decide whether a voter has to wait for other members before it leaves. Most concern voters in memory, which do not return.
 
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog } from '@mosaik/primitives';
+import { createLog, type PeerId } from '@mosaik/primitives';
 import { type MemberId, majority } from '@mosaik/raft';
 import type { VoterState } from '../../membership/reconfiguration.ts';
 import type { MemberStatus } from '../../wire/status.ts';
 import type { MemberContext } from '../context.ts';
 
 const log = createLog('groups:member');
+
+/** Time for which a node that has left is asked whether it has joined again, in ms. By default, a connection without bonds lasts as long. */
+const RECENTLY_LEFT_MS = 5_000;
 
 /** Returns what a leaving member knows about a voter. Like the leader, it assumes that a voter without a bond stays. */
 export function voterState(member: MemberContext, id: MemberId): VoterState {
@@ -16,6 +19,13 @@ export function voterState(member: MemberContext, id: MemberId): VoterState {
     return { isLeaving: true, isEphemeral: member.isEphemeral(), preference: incarnation.preference };
   const isEphemeral = peers.isEphemeral(id);
   return peers.of(id)?.status ?? { isLeaving: false, isEphemeral, preference: 'normal' };
+}
+
+/** Whether a member that is about to leave has bonds, or may get one with a node that can take over. */
+export function hasOthers(member: MemberContext): boolean {
+  if (member.works === undefined) return false;
+  if (member.peers.size > 0) return true;
+  return awaitsReconnect(member) || awaitsNewcomer(member) || recentLeavers(member).length > 0;
 }
 
 /**
@@ -32,11 +42,33 @@ export function awaitsNewcomer(member: MemberContext): boolean {
   const isJoining = (info: PeerInfo): boolean => {
     const bond = peers.get(info.peer)?.bond;
     if (bond !== undefined) return bond.isSigned && !bond.isWriter && options.mayHaveWriterTicket(info);
-    // A process that has left may still be listed with the group. A restarted observer cannot take over, and may restart again and again.
-    const isNew = !peers.hasMet(info.peer) || (peers.hasRestarted(info) && !info.observes(id));
+    // A process that has left may still be listed with the group, but its next entry only lists it if it has joined again.
+    const isBack =
+      peers.hasRestarted(info) || (peers.hasAnnouncedSinceLeaving(info) && reachesQuorum(member));
+    // An observer cannot take over, and may return again and again.
+    const isNew = !peers.hasMet(info.peer) || (isBack && !info.observes(id));
     return isNew && member.admission.mayBond(info);
   };
   return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
+}
+
+/**
+ * Returns the nodes that could take over a group which would end with this member, if they have closed it and joined it again just now. The
+ * `close()` of a member without a vote may resolve before its bond ends here.
+ */
+export function recentLeavers(member: MemberContext): readonly PeerId[] {
+  const { peers, options, runtime, admission } = member;
+  if (!isIndispensable(member) || !reachesQuorum(member)) return [];
+  const voters = votersOf(member);
+  const leaving = peers
+    .all()
+    .map(({ status }) => status)
+    .filter((status) => status.isLeaving && !voters.includes(status.member));
+  return [...leaving, ...peers.leftAfter(runtime.now() - RECENTLY_LEFT_MS)]
+    .filter(({ preference }) => preference !== 'observer')
+    .flatMap((status) => options.discovery.catalog.get(peers.peerOf(status.member)) ?? [])
+    .filter((info) => !peers.hasRestarted(info) && admission.mayBond(info))
+    .map(({ peer }) => peer);
 }
 
 /** Whether the group would end with this member, and a member that stays can still take over. That needs a quorum of the current voters. */
@@ -134,6 +166,10 @@ function recentVoters(member: MemberContext): readonly (readonly MemberId[])[] {
   const replica = member.works?.replica;
   const applied = replica?.snapshotAt(replica.applied)?.configuration.voters ?? [];
   return [votersOf(member), applied].filter(({ length }) => length > 0);
+}
+
+function reachesQuorum(member: MemberContext): boolean {
+  return member.peers.missingForQuorum(votersOf(member)).length === 0;
 }
 
 function hasVote(member: MemberContext): boolean {

@@ -1,8 +1,7 @@
-import { endedBy } from './async-iterator.ts';
 import { IndexedQueue } from './indexed-queue.ts';
 import { requireInteger } from './options.ts';
 import { onAbort } from './runtime/on-abort.ts';
-import { type WaitOptions, waitFor } from './runtime/wait.ts';
+import type { WaitOptions } from './runtime/wait.ts';
 
 /** Replaces events that were dropped because the subscriber was too slow. */
 export interface Lagged {
@@ -93,7 +92,7 @@ class BufferedSubscription<T> implements EventSubscription<T> {
   #missed = 0;
   #ended = false;
   /** Resumes the pending calls of `next`, in their order. */
-  readonly #waiting = new Set<() => void>();
+  readonly #waiting: (() => void)[] = [];
 
   constructor(backlog: number, signal: AbortSignal | undefined, onDispose: () => void) {
     this.#backlog = requireInteger('backlog', 1, backlog);
@@ -124,20 +123,14 @@ class BufferedSubscription<T> implements EventSubscription<T> {
       }
       if (this.length > 0) return { done: false, value: this.#events.shift() as T };
       if (this.#ended) return { done: true, value: undefined };
-      await endedBy(this.#signal, this.#more(), undefined);
+      // An abort disposes the subscription, which ends this wait. So it needs no listener of its own.
+      await new Promise<void>((resume) => this.#waiting.push(resume));
     }
     return this.return();
   }
 
-  #more(): Promise<void> {
-    return waitFor<void>('waiting for an event', this.#signal, (resolve) => {
-      this.#waiting.add(resolve);
-      return () => this.#waiting.delete(resolve);
-    });
-  }
-
   #wake(): void {
-    for (const resume of this.#waiting) resume();
+    for (const resume of this.#waiting.splice(0)) resume();
   }
 
   end(): void {

@@ -334,6 +334,17 @@ describe('an event stream', () => {
     expect(stream.subscribers).toBe(0);
   });
 
+  it('ends all pending calls of next() when the signal is aborted', async () => {
+    const stream = createEventStream<Tick>();
+    const abort = new AbortController();
+    const events = stream.subscribe({ signal: abort.signal });
+    const [first, ...rest] = [events.next(), events.next(), events.next()];
+    stream.emit(tick(1));
+    expect((await first).value).toEqual(tick(1));
+    abort.abort();
+    expect((await Promise.all(rest)).map(({ done }) => done)).toEqual([true, true]);
+  });
+
   it('removes an aborted subscription that is not being read', () => {
     const stream = createEventStream<Tick>();
     const abort = new AbortController();

@@ -67,10 +67,32 @@ export interface HoldersRecord {
   ])[];
 }
 
-interface KnownPeer {
+/** What one peer has. A single key is stored without a map, which would take 184 bytes. */
+class KnownPeer {
   addresses: readonly Address[];
-  /** What the peer has, by the prefix of its key. */
-  readonly keys: Map<string, HeldClaim>;
+  #held: Map<string, HeldClaim> | HeldClaim = new Map();
+  /** The key of `#held`, if that is not a map. */
+  #onlyKey = '';
+
+  constructor(addresses: readonly Address[]) {
+    this.addresses = addresses;
+  }
+
+  /** What the peer has, by the prefix of its key. Change it only with {@link replace}. */
+  get keys(): Map<string, HeldClaim> {
+    return this.#held instanceof Map ? this.#held : new Map([[this.#onlyKey, this.#held]]);
+  }
+
+  /** Removes a key, and adds it at the end if `holding` is given. Returns what the peer had of it. */
+  replace(key: string, holding?: HeldClaim): HeldClaim | undefined {
+    const { keys } = this;
+    const before = keys.get(key);
+    keys.delete(key);
+    if (holding !== undefined) keys.set(key, holding);
+    this.#held = keys;
+    if (keys.size === 1) for (const only of keys) [this.#onlyKey, this.#held] = only;
+    return before;
+  }
 }
 
 /**
@@ -216,7 +238,7 @@ export class Holders {
 
   #delete(key: string, peer: PeerId): void {
     const known = this.#peers.get(peer);
-    if (known?.keys.delete(key)) {
+    if (known?.replace(key)) {
       this.#size--;
       if (key !== ORIGIN) this.#revision++;
     }
@@ -227,13 +249,11 @@ export class Holders {
   }
 
   #set(peer: PeerId, key: string, holding: HeldClaim, addresses: readonly Address[]): void {
-    const known = this.#peers.get(peer) ?? { addresses, keys: new Map() };
-    const before = known.keys.get(key);
+    const known = this.#peers.get(peer) ?? new KnownPeer(addresses);
+    // Moves the key to the end, as the first ones are removed first.
+    const before = known.replace(key, holding);
     const isSame = before?.isDurable === holding.isDurable && before.isGranted === holding.isGranted;
     if (!isSame && key !== ORIGIN) this.#revision++;
-    // Moves the key to the end, as the first ones are removed first.
-    known.keys.delete(key);
-    known.keys.set(key, holding);
     if (before !== undefined) return;
     this.#size++;
     this.#peers.set(peer, known);

@@ -26,6 +26,18 @@ function countOf(holders: Holders): number {
   return holders.describe(peerId('self')).peers.reduce((sum, [, , keys]) => sum + keys.length, 0);
 }
 
+it('records the keys of a peer while their number rises and falls', () => {
+  const holders = new Holders(() => true);
+  const peer = peerId('holder');
+  const keys = [1, 2, 3].map(keyOf);
+  for (const [update, held] of [[1], [2], [2, 3], [3], [1, 2, 3], [], [1]].entries()) {
+    const expected = held.map(keyOf);
+    holders.announced(entryOf(peer, { start: 0, update }, { heldInMemory: prefixesOf(expected) }));
+    expect(keys.filter((key) => holders.of(key).length > 0)).toEqual(expected);
+    expect(countOf(holders)).toBe(held.length);
+  }
+});
+
 describe('a peer that reports empty storage', () => {
   const [first, second] = [peerId('first'), peerId('second')];
   const key = keyOf(1);

@@ -33,6 +33,8 @@ const CLOCK_TOLERANCE_MS = 3_000;
 const CHECK_EVERY_MS = 1_000;
 /** Maximum number of refused peers that are remembered for diagnosis. */
 const REFUSED_MAX = 64;
+/** Maximum number of lists of roles that further passes can share. */
+const ROLE_LISTS_MAX = 64;
 
 const log = createLog('membership');
 
@@ -78,6 +80,7 @@ export class Membership {
   readonly #own: WatchSource<MembershipPass | undefined>;
   /** The newest pass of each peer, until it expires or is revoked. */
   readonly #passes = new Map<PeerId, MembershipPass>();
+  readonly #roles = new Map<string, readonly string[]>();
   readonly #revocations = new Revocations();
   readonly #revocationList = createWatch<readonly Revocation[]>([]);
   readonly #report = new OwnPassReport();
@@ -225,11 +228,15 @@ export class Membership {
     const problem = this.#problemOf(pass);
     if (problem !== undefined) return problem;
     const known = this.#passes.get(pass.peer);
-    // Ids that the node already holds are reused, so that a pass in the catalog takes less memory.
+    // Ids and roles that the node already holds are reused, so that a pass in the catalog takes less memory.
     const { network } = this.#options;
     const authority = this.authorities.find((each) => each === pass.authority) ?? pass.authority;
+    // A role cannot contain a line break.
+    const rolesKey = pass.roles.join('\n');
+    const roles = this.#roles.get(rolesKey) ?? Object.freeze(pass.roles);
+    setNewest(this.#roles, rolesKey, roles, ROLE_LISTS_MAX);
     if (known === undefined || known.serial < pass.serial)
-      this.#passes.set(pass.peer, { ...pass, network, authority, bytes: ownCopy(pass.bytes) });
+      this.#passes.set(pass.peer, { ...pass, network, authority, roles, bytes: ownCopy(pass.bytes) });
     return undefined;
   }
 

@@ -9,6 +9,22 @@ import { authority, Clock, HOUR_MS, member, membershipAt, NETWORK, NOW_MS, passO
 
 const DAY_MS = 24 * HOUR_MS;
 
+it('passes share one frozen list of roles only if their roles are equal', async () => {
+  const membership = membershipAt(new Clock());
+  const rolesOf = async (index: number, roles: string[]): Promise<readonly string[] | undefined> => {
+    const peer = idFromBytes<PeerId>(new Uint8Array(32).fill(index));
+    await membership.admit(peer, (await passOf({ peer, roles })).bytes);
+    return membership.passOf(peer)?.roles;
+  };
+  const first = await rolesOf(1, ['a', 'b']);
+  expect(first).toEqual(['a', 'b']);
+  expect(Object.isFrozen(first)).toBe(true);
+  expect(await rolesOf(2, ['a', 'b'])).toBe(first);
+  for (const [index, roles] of [[], ['a'], ['ab'], ['a,b'], ['a b']].entries())
+    expect(await rolesOf(3 + index, roles)).toEqual(roles);
+  await expect(passOf({ roles: ['a\nb'] })).rejects.toThrow('printable');
+});
+
 describe('a node whose clock is wrong', () => {
   it('refuses members only for as long as the clock is wrong, and reports the clock', async () => {
     const clock = new Clock();

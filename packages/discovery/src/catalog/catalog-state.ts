@@ -17,7 +17,7 @@ import { fingerprintOf } from '../sync/fingerprints.ts';
 import type { SyncItem, Tombstone } from '../sync/source.ts';
 import { type Catalog, catalogOf } from './catalog.ts';
 import { type CatalogLimits, CatalogQuota, type Introduction } from './quota.ts';
-import type { PeerRecord } from './record.ts';
+import { type PeerRecord, signedBytesOf } from './record.ts';
 import { SortedRecords } from './sorted-records.ts';
 
 /** Maximum number of tombstones. The oldest one is removed first. */
@@ -79,7 +79,7 @@ export class CatalogState {
   }
 
   peers(): PeerId[] {
-    return this.#records.values().map(({ entry }) => entry.peer);
+    return this.#records.values().map(({ peer }) => peer);
   }
 
   /** The items that reconciliation compares, including this node's own. */
@@ -91,24 +91,22 @@ export class CatalogState {
   #makeItems(): readonly SyncItem[] {
     const records = this.#records.clone();
     if (this.#own !== undefined) records.set(this.#own);
-    return records.values().map(({ item }) => item);
+    return records.values();
   }
 
   /** Returns the signed entry of a peer or of this node. For a peer that has left, returns its last entry. */
   signed(peer: PeerId): Uint8Array | undefined {
-    return this.recordOf(peer)?.signed ?? this.#tombstones.get(peer)?.departure;
+    return signedBytesOf(this.recordOf(peer)) ?? this.#tombstones.get(peer)?.departure;
   }
 
   /** Returns the record of a peer or of this node. */
   recordOf(peer: PeerId): PeerRecord | undefined {
-    return peer === this.#own?.entry.peer ? this.#own : this.#records.get(peer);
+    return peer === this.#own?.peer ? this.#own : this.#records.get(peer);
   }
 
   /** Sets this node's own entry. It is sent to other nodes, but the catalog does not show it. */
-  setOwn({ entry, bytes }: SignedEntry): void {
-    const { peer, version } = entry;
-    const item = { peer, version, fingerprint: fingerprintOf(peer, version) };
-    this.#own = { entry, signed: bytes, item, introducer: peer, rttMs: undefined };
+  setOwn(signed: SignedEntry): void {
+    this.#own = createRecord(signed, signed.entry.peer);
     this.#items = undefined;
   }
 
@@ -121,7 +119,7 @@ export class CatalogState {
     this.#quota.copy(other.#quota);
     this.#memberships++;
     this.#changed();
-    if (this.#own !== undefined) this.remove(this.#own.entry.peer);
+    if (this.#own !== undefined) this.remove(this.#own.peer);
   }
 
   /** Whether the catalog has room for an entry from `introducer`. */
@@ -146,26 +144,20 @@ export class CatalogState {
     return this.#quota.hasRoom(kept, introductionOf(held)) ? kept : sent;
   }
 
-  /** Stores a newer entry, which `introducer` has sent. Returns the replaced record. */
-  put({ entry, bytes }: SignedEntry, introducer: PeerId = entry.peer): PeerRecord | undefined {
+  /** Stores a newer entry, which `introducer` has sent. Its bytes must not change afterwards. Returns the replaced record. */
+  put(signed: SignedEntry, introducer: PeerId = signed.entry.peer): PeerRecord | undefined {
+    const { entry, bytes } = signed;
     const { peer, version } = entry;
     const held = this.#records.get(peer);
     invariant(
       held === undefined || compareVersions(version, held.entry.version) > 0,
       'an entry is only replaced by a newer one',
     );
-    const item = { peer, version, fingerprint: fingerprintOf(peer, version) };
     this.forgetTombstone(peer);
     if (held === undefined) this.#memberships++;
     const isUpdates = held === undefined || !haveSameContent(held.entry, entry);
-    const record: PeerRecord = {
-      entry,
-      // The bytes are a view of the received message. A copy lets the rest of a large message be freed.
-      signed: new Uint8Array(bytes),
-      item,
-      introducer: this.#charge({ peer, bytes: bytes.length, introducer }, held).introducer,
-      rttMs: held?.rttMs,
-    };
+    const charged = this.#charge({ peer, bytes: bytes.length, introducer }, held);
+    const record = createRecord(signed, charged.introducer, held?.rttMs);
     if (held !== undefined) this.#quota.remove(introductionOf(held));
     this.#quota.add(introductionOf(record));
     this.#store(record, isUpdates);
@@ -199,7 +191,7 @@ export class CatalogState {
 
   /** Removes a peer that does not answer, and adds a tombstone for the given version. */
   addTombstone(peer: PeerId, version: EntryVersion, nowMs: number): PeerRecord | undefined {
-    const last = this.#records.get(peer)?.signed;
+    const last = signedBytesOf(this.#records.get(peer));
     const isKept = this.#lastBytes + (last?.length ?? 0) <= MAX_LAST_BYTES;
     return this.#addTombstone({ peer, version, last: isKept ? last : undefined }, nowMs);
   }
@@ -278,6 +270,20 @@ export class CatalogState {
   }
 }
 
-function introductionOf({ entry, signed, introducer }: PeerRecord): Introduction {
-  return { peer: entry.peer, bytes: signed.length, introducer };
+function createRecord({ entry, bytes }: SignedEntry, introducer: PeerId, rttMs?: number): PeerRecord {
+  const { peer, version } = entry;
+  const { buffer } = bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
+  return {
+    peer,
+    version,
+    fingerprint: fingerprintOf(peer, version),
+    entry,
+    signed: buffer,
+    introducer,
+    rttMs,
+  };
+}
+
+function introductionOf({ peer, signed, introducer }: PeerRecord): Introduction {
+  return { peer, bytes: signed.byteLength, introducer };
 }

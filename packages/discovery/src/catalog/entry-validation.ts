@@ -145,7 +145,8 @@ export class EntryValidation {
 
   #read(bytes: Uint8Array): UnverifiedEntry | undefined {
     try {
-      return readSignedEntry(bytes);
+      // The bytes are a view of the received message. A copy lets the rest of a large message be freed.
+      return readSignedEntry(new Uint8Array(bytes));
     } catch (error) {
       if (error instanceof DecodeError) return undefined;
       throw error;

@@ -66,12 +66,12 @@ function encodeTicket(ticket: Ticket): unknown[] {
 }
 
 /**
- * Decodes an entry.
+ * Decodes an entry. Its byte fields are views of `payload`.
  *
  * @throws {DecodeError} when it cannot be decoded, a field is missing or has another type, or a list exceeds its limit.
  */
 export function decodeEntry(payload: Uint8Array): PeerEntry {
-  const fields = decodeCbor(payload, { maxDepth: 8, maxItems: 16_384, int64: 'number' });
+  const fields = decodeCbor(payload, { maxDepth: 8, maxItems: 16_384, int64: 'number', copyBytes: false });
   if (!isRecord(fields)) throw wrong('entry', 'a map');
   const start = readInteger(fields['s'], 'the start of an entry');
   const update = readInteger(fields['u'], 'the update of an entry');
@@ -122,8 +122,9 @@ function sharedId<Id extends UniqueId>(field: string, value: unknown): Id {
   return fresh;
 }
 
-/** The empty list, shared by all entries to save memory. */
+/** Empty values are shared by all entries to save memory. */
 const NONE: readonly never[] = Object.freeze([]);
+const NO_NAMES = Object.freeze({});
 
 function list<T>(
   field: string,
@@ -170,11 +171,11 @@ function pass(value: unknown): MembershipPass {
   throw wrong('pass', 'bytes');
 }
 
-function names(value: unknown): Readonly<Record<string, string>> {
-  if (value === undefined) return {};
+function names(value: unknown = NO_NAMES): Readonly<Record<string, string>> {
   if (!isRecord(value)) throw wrong('names', 'a map');
   const entries = Object.entries(value);
   if (entries.length > ENTRY_LIMITS.names) throw wrong('names', `at most ${ENTRY_LIMITS.names}`);
+  if (entries.length === 0) return NO_NAMES;
   return Object.fromEntries(
     entries.map(([key, name]) => [text('names', key, 64), text('names', name, ENTRY_LIMITS.nameCharacters)]),
   );

@@ -29,7 +29,7 @@ export interface EntryVersion {
 export interface Ticket {
   /** Kind of ticket, by which a validator finds the tickets it can check. */
   readonly class: UniqueId;
-  /** The credential itself, at most 16 KiB. A node does not copy the bytes of its own tickets, so do not change them. */
+  /** The credential itself, at most 16 KiB. Do not change the bytes, because a node does not copy them. They may be a part of a larger buffer. */
   readonly data: Uint8Array;
   /** Wall clock time in ms since the Unix epoch at which the ticket expires, as an integer. A ticket without it never expires. */
   readonly expiresAtMs?: number | undefined;

@@ -34,6 +34,7 @@ export async function signEntry(entry: PeerEntry, sign: Sign): Promise<SignedEnt
 
 /**
  * Decodes a signed entry without checking its signature. Checking costs about a hundred times as much, so it should come last.
+ * The byte fields of the entry are views of `bytes`.
  *
  * @throws {DecodeError} when the bytes are too large, cannot be decoded, or are not an entry.
  */

@@ -2,7 +2,7 @@ import { DecodeError, type PeerId, type Scope, setNewest, TokenBuckets } from '@
 import type { Transport } from '@mosaik/transport';
 import { HINT_LIMITS } from '../announce/offer-hints.ts';
 import { type EntryOutcome, isChange, quotaOf, verificationsOf } from '../catalog/entry-validation.ts';
-import type { PeerRecord } from '../catalog/record.ts';
+import { type PeerRecord, signedBytesOf } from '../catalog/record.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
 import type { IdPrefixes } from '../entry/id-prefixes.ts';
 import { compareVersions, type EntryVersion, type SignedEntry } from '../entry/peer-entry.ts';
@@ -69,7 +69,7 @@ export class Gossip {
 
   /** Publishes a new entry of this node, before it replaces the record. Of a large one, only the difference is sent. */
   announce({ entry: { peer, version }, bytes }: SignedEntry): void {
-    const delta = deltaOf(this.#options.recordOf(peer)?.signed, bytes);
+    const delta = deltaOf(signedBytesOf(this.#options.recordOf(peer)), bytes);
     this.publish(delta === undefined ? { kind: 'entry', bytes } : { kind: 'delta', peer, version, delta });
   }
 
@@ -99,7 +99,7 @@ export class Gossip {
       case 'delta':
         return this.#receiveDelta(message, from);
       case 'request': {
-        const bytes = this.#options.recordOf(message.peer)?.signed;
+        const bytes = signedBytesOf(this.#options.recordOf(message.peer));
         if (bytes !== undefined && this.#quota.take(from.peer, verificationsOf(bytes)))
           from.reply(encodeGossip({ kind: 'entry', bytes }));
         return false;
@@ -126,10 +126,11 @@ export class Gossip {
   async #receiveDelta({ peer, version, delta }: DeltaMessage, from: Sender): Promise<boolean> {
     const held = this.#options.recordOf(peer);
     if (held !== undefined) {
+      const previous = signedBytesOf(held);
       const order = compareVersions(held.entry.version, version);
-      if (order >= 0) return order === 0 && this.#unforwarded.delete(signatureKeyOf(held.signed));
+      if (order >= 0) return order === 0 && this.#unforwarded.delete(signatureKeyOf(previous));
       if (!this.#quota.take(from.peer, verificationsOf({ length: restoredBytes(delta) }))) return false;
-      const bytes = restore(held.signed, delta);
+      const bytes = restore(previous, delta);
       if (bytes !== undefined) return this.#receiveEntry(bytes, from);
     }
     from.reply(encodeGossip({ kind: 'request', peer }));

@@ -180,7 +180,8 @@ describe('the items for reconciliation', () => {
     expect(peers).toEqual(peers.toSorted(compareIds));
     expect(peers).toContain(peerId('self'));
     expect(peers).toHaveLength(51);
-    expect(book.signed(peerId('self'))).toBe(BYTES);
+    expect(book.signed(peerId('self'))).toEqual(BYTES);
+    expect(book.signed(peerId('self'))?.buffer).toBe(BYTES.buffer);
     expect(book.snapshot().has(peerId('self'))).toBe(false);
   });
 

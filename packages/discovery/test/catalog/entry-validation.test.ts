@@ -94,6 +94,21 @@ describe('an entry', () => {
     expect(gate.refused).toEqual({ equal: 10 });
   });
 
+  it('is stored in one buffer, which contains its tickets and prefixes but not the rest of the message', async () => {
+    const gate = new Gate();
+    const tickets = [{ class: peerId('class'), data: new Uint8Array(400).fill(7) }];
+    const heldOnDisk = Uint8Array.of(1, 2, 3, 4, 5);
+    const { bytes } = await signed(entryOf(peer, at(0), { tickets, heldOnDisk }));
+    const message = Uint8Array.of(0, ...bytes, 0);
+    expect(await gate.take({ bytes: message.subarray(1, -1) })).toBe('insert');
+    message.fill(0);
+    const [info, stored] = [gate.book.snapshot().get(peer), gate.book.signed(peer)];
+    expect([info?.tickets, info?.heldOnDisk, stored]).toEqual([tickets, heldOnDisk, bytes]);
+    expect(stored?.buffer.byteLength).toBe(bytes.length);
+    expect(info?.tickets[0]?.data.buffer).toBe(stored?.buffer);
+    expect(info?.heldOnDisk.buffer).toBe(stored?.buffer);
+  });
+
   it('that arrives ten times at once is verified once', async () => {
     const gate = new Gate();
     let open = (): void => {};

@@ -21,6 +21,13 @@ describe('a signed entry', () => {
     );
   });
 
+  it('without names shares one frozen object with other entries', async () => {
+    const { bytes } = await signed(ENTRY);
+    const { names } = readSignedEntry(bytes).entry;
+    expect(readSignedEntry(bytes).entry.names).toBe(names);
+    expect(Object.isFrozen(names)).toBe(true);
+  });
+
   it('is not verified by the signature of another peer, or if any byte has changed', async () => {
     expect(await readSignedEntry((await forged(ENTRY)).bytes).verify(verify)).toBe(false);
     const { bytes } = await signed(ENTRY);

@@ -34,6 +34,7 @@ import {
 } from '@mosaik/transport';
 import {
   AcceptLimiter,
+  acceptRelayRequests,
   DEFAULT_RELAY_LIMITS,
   networkKeys,
   Relay,
@@ -161,12 +162,13 @@ export class SimTransport implements Transport, ConnectionListener {
   #useRelays(): void {
     const { isReachable } = this.machine;
     const open = (peer: PeerId): Promise<Link<Uint8Array>> => this.open(peer, relayProtocol);
-    new Relay({
+    const relay = new Relay({
       transport: this,
       open,
       limits: DEFAULT_RELAY_LIMITS,
       isReachable: () => isReachable,
-    }).start();
+    });
+    acceptRelayRequests({ transport: this, relay });
     if (isReachable) return;
     this.#relays = [];
     const onChange = (relays: readonly PeerId[]): void => {

@@ -9,6 +9,7 @@ export { networkKeys, rendezvousIds } from '../adapter/network-keys.ts';
 export { type AcceptedProtocol, OpenLinks } from '../adapter/open-links.ts';
 export { relayProtocol } from '../relay/protocol.ts';
 export { DEFAULT_RELAY_LIMITS, Relay } from '../relay/relay.ts';
+export { acceptRelayRequests } from '../relay/requests.ts';
 export { Reservations } from '../relay/reservations.ts';
 export { releaseBuffer } from './buffer-lease.ts';
 export { ByteBudget } from './byte-budget.ts';

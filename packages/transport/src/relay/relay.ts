@@ -1,23 +1,17 @@
-import { createLog, type PeerId, sleep, TokenBuckets, withTimeout } from '@mosaik/primitives';
+import { createLog, type PeerId, sleep, TokenBuckets } from '@mosaik/primitives';
 import { CloseCode } from '../codes.ts';
 import type { Link } from '../link/link.ts';
 import type { Address, Transport } from '../transport.ts';
 import {
   type DialBack,
-  decodeRequest,
   encodeEndpoint,
   encodeRequest,
   NOT_REACHED,
   RESERVED,
   type RelayedEndpoint,
   type RelayRequest,
-  relayProtocol,
 } from './protocol.ts';
 
-/** Maximum number of connections between this node and one relay, or one peer that uses this node as a relay. */
-const LINKS_PER_PEER = 256;
-/** Time within which the request must arrive on a new link. */
-const REQUEST_TIMEOUT_MS = 10_000;
 /** Time by which forwarding may be ahead of its rate, so that short bursts are not delayed. */
 const BURST_MS = 100;
 /** Maximum size of a piece that is forwarded at once, so that heartbeats do not wait behind bulk data. */
@@ -43,16 +37,14 @@ export const DEFAULT_RELAY_LIMITS: RelayLimits = {
   maxBytesPerSecond: 16 * 1024 * 1024,
 };
 
-interface RelayOptions {
-  readonly transport: Pick<Transport, 'accept' | 'runtime'>;
+export interface RelayOptions {
+  readonly transport: Pick<Transport, 'runtime'>;
   /** Opens a link to a peer, over a direct connection. */
   readonly open: (peer: PeerId) => Promise<Link<Uint8Array>>;
   /** Undefined if this node relays nothing. */
   readonly limits: RelayLimits | undefined;
   /** Whether other nodes can connect to this node. If not, it relays nothing. */
   readonly isReachable: () => boolean;
-  /** Handles a connection that a relay forwards to this node. The link carries its data. */
-  readonly onConnection?: (link: Link<Uint8Array>, request: ForwardedRequest) => Promise<void>;
   /** Returns the address from which a peer has connected to this node, if hole punching can use it. */
   readonly seenAt?: (peer: PeerId) => Address | undefined;
   /** Connects to a peer, so that it can find out whether other nodes reach it. Resolves with false if this fails. */
@@ -70,12 +62,12 @@ interface End {
 /** The request of a node that wants to connect to a peer. */
 type ConnectRequest = Extract<RelayRequest, { readonly kind: 'connect' }>;
 
-/** The request with which a relay forwards a connection. */
-export type ForwardedRequest = Extract<RelayRequest, { readonly kind: 'forward' }>;
+/** The request of a node that wants to be reachable through this one. */
+type ReserveRequest = Extract<RelayRequest, { readonly kind: 'reserve' }>;
 
 /**
- * Forwards connections between members that cannot connect to each other, and accepts connections that another relay forwards. A relay sees
- * only encrypted data. Strangers cannot use it, because only members can open links.
+ * Forwards connections between members that cannot connect to each other. A relay sees only encrypted data. Strangers cannot use it, because
+ * only members can open links.
  */
 export class Relay {
   readonly #options: RelayOptions;
@@ -93,32 +85,22 @@ export class Relay {
     this.#urgent = new TokenBuckets(options.transport.runtime, URGENT);
   }
 
-  start(): Disposable {
-    return this.#options.transport.accept(relayProtocol, (link) => this.#serve(link), {
-      maxLinks: LINKS_PER_PEER,
-    });
-  }
-
-  async #serve(link: Link<Uint8Array>): Promise<void> {
-    const limit = { what: 'the request to a relay', timeoutMs: REQUEST_TIMEOUT_MS };
-    const { transport, limits, isReachable, onConnection } = this.#options;
-    const first = await withTimeout(transport.runtime, limit, (signal) => link.receive({ signal })).catch(
-      () => undefined,
-    );
-    const request = first && decodeRequest(first);
-    if (request === undefined) return link.close(CloseCode.Malformed, 'no valid request has arrived');
-    if (request.kind === 'forward' && onConnection !== undefined) return onConnection(link, request);
-    // The nodes that announce this relay would otherwise never choose another one.
-    if (!isReachable()) for (const reservation of this.#reachable.keys()) void reservation.close();
-    if (request.kind === 'forward' || limits === undefined || !isReachable())
-      return link.close(CloseCode.NotAllowed, 'this node does not relay connections');
+  /** Handles the request on a new link. Returns undefined if this node does not relay connections. */
+  serve(link: Link<Uint8Array>, request: ReserveRequest | ConnectRequest): Promise<void> | undefined {
+    const { limits, isReachable } = this.#options;
+    if (!isReachable()) {
+      // The nodes that announce this relay would otherwise never choose another one.
+      for (const reservation of this.#reachable.keys()) void reservation.close();
+      return undefined;
+    }
+    if (limits === undefined) return undefined;
     if (request.kind === 'reserve') return this.#reserve(link, request, limits);
     return this.#connect(link, request, limits);
   }
 
   async #reserve(
     link: Link<Uint8Array>,
-    { localPort, dialBack }: Extract<RelayRequest, { readonly kind: 'reserve' }>,
+    { localPort, dialBack }: ReserveRequest,
     { maxNodes }: RelayLimits,
   ): Promise<void> {
     // The link of a lost connection can exist for a while beside the new one of the same peer.

@@ -12,6 +12,7 @@ import {
   relayProtocol,
 } from '../../src/relay/protocol.ts';
 import { DEFAULT_RELAY_LIMITS, Relay, type RelayLimits } from '../../src/relay/relay.ts';
+import { acceptRelayRequests } from '../../src/relay/requests.ts';
 import type { LinkHandler } from '../../src/transport.ts';
 import { linkPair } from '../kit/links.ts';
 import { type ManualRuntime, manualRuntime } from '../kit/manual-runtime.ts';
@@ -45,14 +46,15 @@ function startRelay(
     forwarded.push(b);
     return a;
   };
-  new Relay({
-    transport: { runtime, accept },
+  const relay = new Relay({
+    transport: { runtime },
     open,
     limits: limits && { ...DEFAULT_RELAY_LIMITS, ...limits },
     isReachable: typeof isReachable === 'function' ? isReachable : () => isReachable,
     dialBack: async () => false,
     seenAt: (each) => `/ip4/192.0.2.${each === peer ? 1 : 2}/tcp/4747`,
-  }).start();
+  });
+  acceptRelayRequests({ transport: { runtime, accept }, relay });
   return {
     runtime,
     forwarded,

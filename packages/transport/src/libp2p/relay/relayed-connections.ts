@@ -2,6 +2,7 @@ import type { Connection as Libp2pConnection, MessageStreamDirection } from '@li
 import { type PeerId, type Scope, shortId, type WaitOptions, withTimeout } from '@mosaik/primitives';
 import { multiaddr } from '@multiformats/multiaddr';
 import { HolePuncher } from '#platform/hole-punching';
+import { createRelay } from '#platform/network';
 import { LinkEndedError, PeerUnreachableError } from '../../errors.ts';
 import { isCleanEnd } from '../../link/close-reason.ts';
 import type { Link } from '../../link/link.ts';
@@ -12,7 +13,8 @@ import {
   type RelayedEndpoint,
   relayProtocol,
 } from '../../relay/protocol.ts';
-import { type ForwardedRequest, Relay, type RelayLimits } from '../../relay/relay.ts';
+import type { RelayLimits } from '../../relay/relay.ts';
+import { acceptRelayRequests, type ForwardedRequest } from '../../relay/requests.ts';
 import type { Address, DirectObstacle, Transport } from '../../transport.ts';
 import { peerNamedIn } from '../address.ts';
 import type { Connections } from '../connections/connections.ts';
@@ -81,15 +83,15 @@ export class RelayedConnections {
   /** Starts to relay connections of other nodes, and to accept relayed ones. */
   start(): void {
     const { transport, limits, scope } = this.#options;
-    new Relay({
+    const relay = createRelay({
       transport,
       limits,
       open: (peer) => this.#open(peer, scope.signal),
       isReachable: () => transport.local.reachability.relays === undefined,
-      onConnection: (link, request) => this.#accept(link, request),
       seenAt: (peer) => this.#puncher.seenAt(peer),
       dialBack: (peer, request) => this.#dialBack(peer, request),
-    }).start();
+    });
+    acceptRelayRequests({ transport, relay, onConnection: (link, request) => this.#accept(link, request) });
     this.#webRtc.start();
   }
 

@@ -17,3 +17,5 @@ export const transportsOf: typeof Node.transportsOf = async ({ runtime }) => [
 ];
 
 export const tcpKeepaliveOf: typeof Node.tcpKeepaliveOf = () => undefined;
+
+export const createRelay: typeof Node.createRelay = () => undefined;

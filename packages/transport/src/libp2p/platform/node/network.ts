@@ -4,6 +4,7 @@ import type { Transport, Upgrader } from '@libp2p/interface';
 import { type TCPComponents, tcp } from '@libp2p/tcp';
 import type { Runtime } from '@mosaik/primitives';
 import type { Libp2pOptions } from 'libp2p';
+import { Relay, type RelayOptions } from '../../../relay/relay.ts';
 import type { Address } from '../../../transport.ts';
 import { limitAnswers } from '../../admission/greeting.ts';
 import { isLocal } from '../../dialling/claimed-addresses.ts';
@@ -166,3 +167,8 @@ export function forwardPort(options: ForwardedPortOptions): ForwardedPort | unde
 }
 
 export { tcpKeepaliveOf } from '../../connections/tcp-keepalive.ts';
+
+/** Creates the part that relays connections of other members. A browser has none, because it cannot accept connections. */
+export function createRelay(options: RelayOptions): Relay | undefined {
+  return new Relay(options);
+}

@@ -63,6 +63,9 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #budgets: CallBudgets;
   /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
+  /** Counts these changes at once. `#changes` has the last count that its listeners know. */
+  #version = 0;
+  #isNotifyPending = false;
   readonly #callerChecks: CallerChecks;
   readonly #lines: NodeLines;
   #refusesCalls = false;
@@ -151,13 +154,13 @@ export class FunctionsNode extends Closable implements Functions {
       withdraw: () => {
         advertised[Symbol.dispose]();
         this.#handlers.delete(id);
-        this.#changed();
+        this.#handlersChanged();
       },
     });
     this.#handlers.set(id, handler);
     this.#running.add(handler);
     scope.onClose(() => void this.#running.delete(handler));
-    this.#changed();
+    this.#handlersChanged();
     return handler;
   }
 
@@ -178,6 +181,7 @@ export class FunctionsNode extends Closable implements Functions {
       metrics: functionMetrics(this.#options.transport.metrics, definition.name),
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,
+      version: () => this.#version,
       pending: this.#pending,
       aborts: this.#aborts,
       wakes: this.#wakes,
@@ -266,7 +270,24 @@ export class FunctionsNode extends Closable implements Functions {
   }
 
   #changed(): void {
-    if (!this.#changes.isClosed) this.#changes.update((count) => count + 1);
+    this.#version++;
+    this.#notify();
+  }
+
+  /** Reports the first change of a turn at once, and the others together. Otherwise each handler of a loop would wake all waiting calls. */
+  #handlersChanged(): void {
+    this.#version++;
+    if (this.#isNotifyPending) return;
+    this.#isNotifyPending = true;
+    this.#scope.runtime.yieldTo(() => {
+      this.#isNotifyPending = false;
+      this.#notify();
+    });
+    this.#notify();
+  }
+
+  #notify(): void {
+    if (!this.#changes.isClosed) this.#changes.set(this.#version);
   }
 
   #requireOpen(): void {

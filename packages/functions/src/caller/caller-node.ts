@@ -59,6 +59,8 @@ interface CallerNodeOptions {
   readonly handlers: () => readonly PeerInfo[];
   /** Changes with the catalog and with the handlers of this node. */
   readonly changes: WatchSource<number>;
+  /** Returns the number of these changes, including those that `changes` has not reported yet. */
+  readonly version: () => number;
   /** The pending calls of all callers of this node. */
   readonly pending: InFlightSet<PendingCall>;
   /** Shared by all callers of this node, see `CallRoute`. */
@@ -93,7 +95,7 @@ export class CallerNode {
   #candidates: readonly PeerInfo[] = [];
   /** The results of the ticket rules for the known handlers. Undefined if handlers need no tickets. */
   #tickets: KnownTickets | undefined;
-  /** The value of `changes` for which the candidates were determined. */
+  /** The `version` for which the candidates were determined. */
   #candidatesAt = -1;
 
   constructor(options: CallerNodeOptions) {
@@ -122,9 +124,9 @@ export class CallerNode {
 
   /** Reads the handlers again if they have changed. */
   #refresh(): void {
-    const { changes, handlers, settings, scope, tickets } = this.#options;
-    if (this.#candidatesAt === changes.value) return;
-    this.#candidatesAt = changes.value;
+    const { version, handlers, settings, scope, tickets } = this.#options;
+    if (this.#candidatesAt === version()) return;
+    this.#candidatesAt = version();
     const { requireIf } = settings;
     this.#known = handlers();
     this.#tickets = tickets.isNeeded ? new KnownTickets(this.#known, tickets) : undefined;

@@ -1,5 +1,6 @@
 import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
+import { CallerNode } from '../../src/caller/caller-node.ts';
 import { PendingCall } from '../../src/caller/pending-call.ts';
 import { fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -8,6 +9,21 @@ const Work = fn<number, void>('work');
 const LONG = { timeoutMs: 3_600_000 };
 
 describe('thousands of calls that wait at their caller', () => {
+  it('are not checked again for each local handler that a loop adds, and all of them run', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { functions } = (await startNodes(world, 'node')).node;
+      const definitions = Array.from({ length: 1_000 }, (_, index) => fn<number, number>(`work ${index}`));
+      const callers = definitions.map((definition) => functions.caller(definition));
+      const calls = callers.map((call, index) => call(index));
+      await world.sleep(100);
+      using checks = vi.spyOn(CallerNode.prototype, 'candidates', 'get');
+      for (const definition of definitions) functions.handler(definition, (value) => value);
+      expect(checks.mock.calls.length).toBeLessThan(2 * calls.length);
+      expect(callers.every((call) => call.when().available().isMet)).toBe(true);
+      expect(await Promise.all(calls)).toEqual(definitions.map((_, index) => index));
+    });
+  });
+
   it('cause little traffic, and few of them are lost with a full handler', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, failing, spare } = await startNodes(world, 'caller', 'failing', 'spare');

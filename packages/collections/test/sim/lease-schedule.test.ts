@@ -25,6 +25,25 @@ describe('the schedule of leases', () => {
       await world.until(() => sessions.size === 1, { withinMs: 1_500 });
     }));
 
+  it('follows the catalog only while the collection has tied leases', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sessions = await (await startNode(world, 'writer')).collections.open(Sessions);
+      const { discovery } = await startNode(world, 'unrelated');
+      const checksAfterTag = async (tag: string): Promise<number> => {
+        await world.sleep(5_000);
+        using checks = vi.spyOn(LeaseDeadlines.prototype, 'hasOwners', 'get');
+        discovery.addTags(tag);
+        await world.sleep(5_000);
+        return checks.mock.calls.length;
+      };
+      expect(await checksAfterTag('before')).toBe(0);
+      await sessions.set('tied', 0, { whileAlive: true });
+      expect(await checksAfterTag('tied')).toBeGreaterThan(0);
+      await sessions.delete('tied');
+      await checksAfterTag('forgets the owner');
+      expect(await checksAfterTag('after')).toBe(0);
+    }));
+
   it('checks only the tied leases of a node that crashes', () =>
     inWorld({ seed: 1 }, async (world) => {
       const sessions = await (await startNode(world, 'leader')).collections.open(Sessions);

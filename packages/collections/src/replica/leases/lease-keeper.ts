@@ -38,6 +38,8 @@ export class LeaseKeeper {
   readonly #times: AppliedTimes;
   readonly #locks = new LockLines();
   readonly #unsubscribes: readonly (() => void)[];
+  /** Empty while no deadline depends on the catalog. Otherwise each of thousands of collections would handle the announcements of all others. */
+  readonly #catalogUnsubscribes: (() => void)[] = [];
   #schedule = new LeaseSchedule();
   /** The schedule that the current scan replaces. Its leases must still end on time, because a scan can take many seconds. */
   #replaced: LeaseSchedule | undefined;
@@ -66,12 +68,7 @@ export class LeaseKeeper {
     this.#discovery = discovery;
     this.#times = new AppliedTimes(replica);
     this.ages = new LeaseAges(replica);
-    const onCatalog = (): void => {
-      if (!this.#deadlines.hasOwners) return;
-      this.#hasCatalogChanged = true;
-      this.#setTimer();
-    };
-    const tickets = discovery.checkTickets(ticketRules, onCatalog);
+    const tickets = discovery.checkTickets(ticketRules, () => this.#onCatalog());
     this.#deadlines = new LeaseDeadlines({
       discovery,
       tickets,
@@ -82,15 +79,13 @@ export class LeaseKeeper {
     this.#unsubscribes = [
       () => tickets[Symbol.dispose](),
       replica.subscribe((touched) => this.#scheduleNew(touched)),
-      discovery.watch().subscribe(onCatalog),
-      discovery.watchMe().subscribe(onCatalog),
     ];
     this.#scheduleNew();
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const unsubscribe of this.#unsubscribes) unsubscribe();
+    for (const unsubscribe of [...this.#unsubscribes, ...this.#catalogUnsubscribes]) unsubscribe();
     if (this.#watched !== undefined) this.#watched.newLeases = undefined;
     this.#timer?.cancel();
     this.ages.close();
@@ -98,6 +93,20 @@ export class LeaseKeeper {
 
   get #isScanning(): boolean {
     return this.#needsScan || this.#next !== undefined;
+  }
+
+  #onCatalog(): void {
+    if (!this.#deadlines.hasOwners) return;
+    this.#hasCatalogChanged = true;
+    this.#setTimer();
+  }
+
+  #followCatalog(): void {
+    const unsubscribes = this.#catalogUnsubscribes;
+    if (!this.#deadlines.hasOwners) while (unsubscribes.length > 0) unsubscribes.pop()?.();
+    else if (unsubscribes.length === 0)
+      for (const watch of [this.#discovery.watch(), this.#discovery.watchMe()])
+        unsubscribes.push(watch.subscribe(() => this.#onCatalog()));
   }
 
   /** Schedules the leases that were granted or renewed since the last call. */
@@ -134,9 +143,10 @@ export class LeaseKeeper {
     return lease.by === by && lease.process?.[1] === this.#discovery.me.process && !handles.isAlive(lease);
   }
 
-  /** Sets the timer for the next check, unless an earlier one is set. */
+  /** Sets the timer for the next check, unless an earlier one is set. Call it after computing deadlines, which may have read the catalog. */
   #setTimer(): void {
     if (this.#isClosed) return;
+    this.#followCatalog();
     const { runtime, state } = this.#replica;
     this.#needsScan ||=
       Math.max(this.#schedule.size, this.#times.size) > 2 * state.leases.size + LEASES_AT_ONCE;

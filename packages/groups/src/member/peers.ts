@@ -58,6 +58,8 @@ const GONE_MAX = 1_024;
 
 /** The members with which this one has bonds, and their status. */
 export class Peers {
+  /** Number of times that a member has got a bond. */
+  arrivals = 0;
   readonly #byPeer = new Map<PeerId, BondedPeer>();
   /** The peer as which a member was last seen. A member whose node got a new key returns as another peer. */
   readonly #peerOf = new Map<MemberId, PeerId>();
@@ -95,6 +97,7 @@ export class Peers {
     const predecessorGoneAtMs = isSame
       ? before.predecessorGoneAtMs
       : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
+    if (!isSame) this.arrivals++;
     const bondedAtMs = isSame ? before.bondedAtMs : nowMs;
     const process = (before?.bond === bond ? before.process : undefined) ?? info?.process;
     const now = { bond, status, bondedAtMs, cutOffSinceMs, predecessorGoneAtMs, process };

@@ -54,6 +54,21 @@ describe('the last voters in memory hand the state to a node that has closed the
     ),
   );
 
+  it.for([4, 12, 20, 28])('twice, with a pause of %i ms before it closes the second time', (pauseMs) =>
+    eachSeed(SEEDS, (seed) =>
+      inWorld({ seed, network: { latencyMs: 40 } }, async (world) => {
+        const [returning, last] = await startVoters(world, 2, seed);
+        await returning.group.close();
+        const brief = await joinAgain(returning);
+        await world.sleep(pauseMs);
+        await brief.close();
+        const reopened = await joinAgain(returning);
+        await last.group.close();
+        expect(await storedValue(reopened)).toBe(1);
+      }),
+    ),
+  );
+
   it('much later, as soon as the catalog lists it', () =>
     eachSeed(SEEDS, (seed) =>
       inWorld({ seed, network: { latencyMs: 40 } }, async (world) => {

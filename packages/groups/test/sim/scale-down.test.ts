@@ -7,9 +7,10 @@ import { inWorld } from '../support/world.ts';
 import { isFormed, type Node, startNode } from './cluster.ts';
 
 /** Starts five voters and five learners on disk. */
-async function startFleet(world: World, syncMs = 1) {
+async function startFleet(world: World, voterSyncMs = 1, learnerSyncMs = voterSyncMs) {
   const nodes: Node[] = [];
   for (let index = 0; index < 10; index++) {
+    const syncMs = index < 5 ? voterSyncMs : learnerSyncMs;
     const storage = simulated(createDisk(world.host(`n${index}`), { runtime: world.runtime, syncMs }));
     const node = await startNode(world, `n${index}`, { bootstrap: ['sim://n0'], storage });
     await node.group.execute({ put: 'count', value: index });
@@ -60,6 +61,14 @@ it.for([36, 132])(
       await executeCommand(world, learners[0] as Node);
     }),
 );
+
+it('voters on disk wait for three periods at most if the elections of slow learners never end', () =>
+  inWorld({ seed: 1, network: { latencyMs: 1 } }, async (world) => {
+    const { voters } = await startFleet(world, 1, 700);
+    const sinceMs = world.now;
+    await closeAll(world, voters);
+    expect(world.now - sinceMs).toBeLessThan(16_000);
+  }));
 
 it('voters on disk print an alert if they close before the learners have taken over', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -19,6 +19,10 @@ import {
 
 /** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
 const EXTENSIONS_MAX = 11;
+/** Number of extensions for which elections count as progress. With slow disks, they can take a whole period, or never end. */
+const ELECTION_EXTENSIONS_MAX = 2;
+/** Maximum number of times that the last voter asks nodes that have just left. A node may open and close the group in a loop. */
+const QUESTIONS_MAX = 3;
 /** Interval at which the last entry is sent again, in ms, as it may have been lost. */
 const REPEAT_MS = 100;
 /** First half of the nonce of a last entry. */
@@ -195,7 +199,13 @@ export async function untilOut(
     () => {},
   );
   await isOutNow.wait({ signal }).catch(() => {});
-  if (await askRecentLeavers(member, signal)) await isOutNow.wait({ signal }).catch(() => {});
+  for (let round = 0; round < QUESTIONS_MAX && !signal.aborted; round++) {
+    const { arrivals } = member.peers;
+    if (!(await askRecentLeavers(member, signal))) break;
+    await isOutNow.wait({ signal }).catch(() => {});
+    // A member that has arrived meanwhile may have left and joined again, too.
+    if (member.peers.arrivals === arrivals) break;
+  }
   if (!leaving.isReleased) reportFailedHandover(member, startedAtMs);
   await untilAnnounced(member, signal).catch(() => {});
   timer.cancel();
@@ -219,14 +229,14 @@ async function askRecentLeavers(member: MemberContext, signal: AbortSignal): Pro
 
 /**
  * Calls `onEnd` after `leaveTimeoutMs`, of which `waitedMs` have passed. The time is extended while other members can take over a group that
- * would end with this one. For a group that would only stop, it is extended while votes keep moving or elections
- * take place. With slow disks, the elections after a transfer of leadership can take all of that time.
+ * would end with this one. For a group that would only stop, it is extended while votes keep moving, and at first also while elections take place.
  */
 function startLimit(member: MemberContext, waitedMs: number, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
-  const progress = (): string => [member.works?.replica.status.term, ...votersOf(member)].join();
   let timer: Timer;
   const wait = (extensions: number): void => {
+    const progress = (): string =>
+      [extensions < ELECTION_EXTENSIONS_MAX && member.works?.replica.status.term, ...votersOf(member)].join();
     const before = progress();
     const isAdvancing = (): boolean => quorumNeedsLearners(member) && progress() !== before;
     const leftMs = Math.max(0, settings.leaveTimeoutMs - (extensions === 0 ? waitedMs : 0));

@@ -1,4 +1,5 @@
 import { type Runtime, safeListener, TurnBudget, type UniqueId, type Watch } from '@mosaik/primitives';
+import { differentPrefixes, hasPrefix } from '../entry/id-prefixes.ts';
 import type { PeerEntry } from '../entry/peer-entry.ts';
 import { type Catalog, differencesOf } from './catalog.ts';
 import { listedOffersOf, type OfferId } from './offer-index.ts';
@@ -53,6 +54,11 @@ export class PeerWatchers {
 
   /** Returns the ids of the peers and of their offers, at least those that are watched. */
   #idsOf(peers: readonly PeerInfo[]): Iterable<UniqueId> {
+    if (isHint(peers)) {
+      // A program that opens streams one after the other sends a hint for each. The next entry notifies all other listeners.
+      const hinted = differentPrefixes(peers[0].others, peers[1].others);
+      return this.#byId.keys().filter((id) => hasPrefix(hinted, id));
+    }
     const unlisted = peers.filter((peer) => listedOffersOf(peer) === undefined);
     if (unlisted.length > SEARCHED_MAX) return this.#byId.keys();
     const ids = peers.flatMap((peer) => [peer.peer, ...(listedOffersOf(peer) ?? [])]);
@@ -70,4 +76,11 @@ export class PeerWatchers {
       if (watcher.count > 0) watcher.call();
     });
   }
+}
+
+/** Whether these are the states of one peer before and after a hint, which only changes its offers. */
+function isHint(peers: readonly PeerInfo[]): peers is readonly [PeerInfo, PeerInfo] {
+  const [before, after] = peers;
+  if (peers.length !== 2 || before === undefined || after === undefined) return false;
+  return before.peer === after.peer && before.version === after.version && before.rttMs === after.rttMs;
 }

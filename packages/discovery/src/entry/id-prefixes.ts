@@ -16,7 +16,10 @@ export const NO_PREFIXES: IdPrefixes = new Uint8Array(0);
 
 /** Creates a set of ids. */
 export function prefixesOf(ids: Iterable<UniqueId>): IdPrefixes {
-  const numbers = new Float64Array(Array.from(ids, numberOf)).sort();
+  return fromNumbers(new Float64Array(Array.from(ids, numberOf)).sort());
+}
+
+function fromNumbers(numbers: Float64Array | readonly number[]): IdPrefixes {
   const prefixes = new Uint8Array(numbers.length * PREFIX_BYTES);
   const view = new DataView(prefixes.buffer);
   numbers.forEach((number, index) => {
@@ -71,6 +74,20 @@ export function withPrefixes(prefixes: IdPrefixes, added: IdPrefixes): IdPrefixe
   }
   all.set(prefixes.subarray(copied), copied + added.length);
   return all;
+}
+
+/** Returns the prefixes that only one of two sets contains. */
+export function differentPrefixes(a: IdPrefixes, b: IdPrefixes): IdPrefixes {
+  const numbers: number[] = [];
+  const [countA, countB] = [a.length / PREFIX_BYTES, b.length / PREFIX_BYTES];
+  for (let indexA = 0, indexB = 0; indexA < countA || indexB < countB;) {
+    const ofA = indexA < countA ? numberAt(a, indexA) : Number.POSITIVE_INFINITY;
+    const ofB = indexB < countB ? numberAt(b, indexB) : Number.POSITIVE_INFINITY;
+    if (ofA !== ofB) numbers.push(Math.min(ofA, ofB));
+    if (ofA <= ofB) indexA++;
+    if (ofB <= ofA) indexB++;
+  }
+  return fromNumbers(numbers);
 }
 
 /** Returns the number of prefixes below `wanted`. */

@@ -3,6 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { expect, it } from 'vitest';
 import {
+  differentPrefixes,
   hasPrefix,
   listPrefixes,
   PREFIX_BYTES,
@@ -23,6 +24,12 @@ it('a set of prefixes holds the first bytes of its ids in ascending order', () =
 it.for([0, 1, 3, 100, 256])('%i added prefixes are sorted into a set', (count) => {
   const all = withPrefixes(prefixesOf(ids.slice(count)), prefixesOf(ids.slice(0, count)));
   expect(all).toEqual(prefixesOf(ids));
+});
+
+it.for([0, 1, 100, 256])('two sets that share all but %i prefixes each differ in exactly those', (count) => {
+  const [a, b] = [prefixesOf(ids.slice(count)), prefixesOf(ids.slice(0, ids.length - count))];
+  const different = ids.filter((id) => hasPrefix(a, id) !== hasPrefix(b, id));
+  expect(differentPrefixes(a, b)).toEqual(prefixesOf(different));
 });
 
 it.for([0, 1])('a set of prefixes with every second id from index %i on contains only those', (first) => {

@@ -86,7 +86,7 @@ export interface Discovery extends AsyncDisposable {
   /**
    * Calls `listener` after a change of the entry or round trip of a peer, including its arrival and departure. Unlike {@link Discovery.watch}, it
    * ignores most other peers, and includes this node. A listener that is added twice for an id is called once. Returns a function that ends the calls.
-   * If a neighbour reports a new offer before its next entry, only the listeners for that offer are called early.
+   * If a peer often changes only its other offers or its round trip, the calls are combined, with a delay of up to 0.25 ms for each listener.
    *
    * @param id the id of the peer, or of a stream, group, store or function that the peer offers before or after the change.
    */

@@ -1,12 +1,22 @@
-import { type Runtime, safeListener, TurnBudget, type UniqueId, type Watch } from '@mosaik/primitives';
+import {
+  ITEMS_PER_TURN,
+  type PeerId,
+  type Scope,
+  safeListener,
+  TurnBudget,
+  type UniqueId,
+  type Watch,
+} from '@mosaik/primitives';
 import { differentPrefixes, hasPrefix } from '../entry/id-prefixes.ts';
-import type { PeerEntry } from '../entry/peer-entry.ts';
+import { differAtMostInOffers, type PeerEntry } from '../entry/peer-entry.ts';
 import { type Catalog, differencesOf } from './catalog.ts';
 import { listedOffersOf, type OfferId } from './offer-index.ts';
 import { type PeerInfo, peerInfo } from './peer-info.ts';
 
 /** Maximum number of changed entries that are searched for each watched id. With more, notifying all listeners is faster. */
 const SEARCHED_MAX = 8;
+/** Time after calling many listeners in which minor changes are collected, in ms for each listener. A call takes about a twentieth of it. */
+const REST_MS_PER_LISTENER = 0.25;
 
 interface Watcher {
   readonly call: () => void;
@@ -15,14 +25,24 @@ interface Watcher {
   isDue: boolean;
 }
 
-/** Notifies the listeners that a change of the catalog concerns. A node can have thousands, and most changes concern none of them. */
+/**
+ * Notifies the listeners that a change of the catalog concerns. A node can have thousands, and most changes concern none of them.
+ *
+ * A peer that opens streams one after the other changes for each of them. Such a change is minor for the listeners of its other offers, so these
+ * are called only after a rest. Otherwise the loop would take quadratic time.
+ */
 export class PeerWatchers {
   /** By id and listener. */
   readonly #byId = new Map<UniqueId, Map<() => void, Watcher>>();
+  readonly #scope: Scope;
   readonly #budget: TurnBudget;
+  /** Peers with minor changes during the current rest. Invariant: a timer for its end is set while there are any. */
+  readonly #delayed = new Map<PeerId, PeerInfo>();
+  #restsUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(runtime: Runtime, catalogs: Watch<Catalog>, ownEntries: Watch<PeerEntry>) {
-    this.#budget = new TurnBudget(runtime);
+  constructor(scope: Scope, catalogs: Watch<Catalog>, ownEntries: Watch<PeerEntry>) {
+    this.#scope = scope;
+    this.#budget = new TurnBudget(scope.runtime);
     this.#follow(catalogs, differencesOf);
     this.#follow(ownEntries, (...entries) => entries.map((entry) => peerInfo(entry, undefined)));
   }
@@ -48,17 +68,48 @@ export class PeerWatchers {
     watch.subscribe((after) => {
       const before = last;
       last = after;
-      if (this.#byId.size > 0) this.#notify(this.#idsOf(changed(before, after)));
+      if (this.#byId.size > 0) this.#onChange(changed(before, after));
     });
+  }
+
+  /** @param peers the changed peers, first as they were and then as they are. */
+  #onChange(peers: readonly PeerInfo[]): void {
+    const restMs = this.#restsUntilMs - this.#scope.runtime.now();
+    if (restMs <= 0 || !isMinorChange(peers)) {
+      this.#notifyAll(peers);
+      return;
+    }
+    const [before, after] = peers;
+    if (this.#delayed.size === 0) this.#scope.after(restMs, () => this.#endRest());
+    this.#delayed.set(after.peer, after);
+    this.#notify(this.#changedOffers(before, after));
+  }
+
+  #endRest(): void {
+    const peers = [...this.#delayed.values()];
+    this.#delayed.clear();
+    this.#notifyAll(peers);
+  }
+
+  #notifyAll(peers: readonly PeerInfo[]): void {
+    const count = this.#notify(this.#idsOf(peers));
+    if (count > ITEMS_PER_TURN) this.#restsUntilMs = this.#scope.runtime.now() + count * REST_MS_PER_LISTENER;
+  }
+
+  /** Returns the offers that a peer has added or withdrawn, at least those that are watched. */
+  #changedOffers(before: PeerInfo, after: PeerInfo): Iterable<UniqueId> {
+    const listed = ({ streams, groups, stores, functions }: PeerInfo): Set<UniqueId> =>
+      new Set([...streams, ...groups, ...stores, ...functions]);
+    const ids = listed(before).symmetricDifference(listed(after));
+    for (const field of ['others', 'heldInMemory', 'heldOnDisk'] as const) {
+      const prefixes = differentPrefixes(before[field], after[field]);
+      if (prefixes.length > 0) for (const id of this.#byId.keys()) if (hasPrefix(prefixes, id)) ids.add(id);
+    }
+    return ids;
   }
 
   /** Returns the ids of the peers and of their offers, at least those that are watched. */
   #idsOf(peers: readonly PeerInfo[]): Iterable<UniqueId> {
-    if (isHint(peers)) {
-      // A program that opens streams one after the other sends a hint for each. The next entry notifies all other listeners.
-      const hinted = differentPrefixes(peers[0].others, peers[1].others);
-      return this.#byId.keys().filter((id) => hasPrefix(hinted, id));
-    }
     const unlisted = peers.filter((peer) => listedOffersOf(peer) === undefined);
     if (unlisted.length > SEARCHED_MAX) return this.#byId.keys();
     const ids = peers.flatMap((peer) => [peer.peer, ...(listedOffersOf(peer) ?? [])]);
@@ -66,7 +117,8 @@ export class PeerWatchers {
     return new Set(unlisted.length === 0 ? ids : [...ids, ...this.#byId.keys().filter(isOffered)]);
   }
 
-  #notify(ids: Iterable<UniqueId>): void {
+  /** Returns the number of listeners that were not due already. */
+  #notify(ids: Iterable<UniqueId>): number {
     const watchers = [...ids]
       .flatMap((id) => [...(this.#byId.get(id)?.values() ?? [])])
       .filter(({ isDue }) => !isDue);
@@ -75,12 +127,13 @@ export class PeerWatchers {
       watcher.isDue = false;
       if (watcher.count > 0) watcher.call();
     });
+    return watchers.length;
   }
 }
 
-/** Whether these are the states of one peer before and after a hint, which only changes its offers. */
-function isHint(peers: readonly PeerInfo[]): peers is readonly [PeerInfo, PeerInfo] {
+/** Whether these are two states of one peer that differ at most in its offers and its round trip. */
+function isMinorChange(peers: readonly PeerInfo[]): peers is readonly [PeerInfo, PeerInfo] {
   const [before, after] = peers;
   if (peers.length !== 2 || before === undefined || after === undefined) return false;
-  return before.peer === after.peer && before.version === after.version && before.rttMs === after.rttMs;
+  return before.peer === after.peer && differAtMostInOffers(before, after);
 }

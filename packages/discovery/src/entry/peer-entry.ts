@@ -100,12 +100,7 @@ export function compareVersions(a: EntryVersion, b: EntryVersion): number {
 /** Whether two entries of a peer have the same content apart from their version. The newer one then only shows that the same process still runs. */
 export function haveSameContent(a: PeerEntry, b: PeerEntry): boolean {
   return (
-    a.process === b.process &&
-    a.isDeparted === b.isDeparted &&
-    a.isOrigin === b.isOrigin &&
-    a.pass?.serial === b.pass?.serial &&
-    sameItems(a.addresses, b.addresses) &&
-    sameItems(a.tags, b.tags) &&
+    differAtMostInOffers(a, b) &&
     sameItems(a.streams, b.streams) &&
     sameItems(a.groups, b.groups) &&
     sameItems(a.stores, b.stores) &&
@@ -114,8 +109,20 @@ export function haveSameContent(a: PeerEntry, b: PeerEntry): boolean {
     equalBytes(a.observed, b.observed) &&
     equalBytes(a.heldInMemory, b.heldInMemory) &&
     equalBytes(a.heldOnDisk, b.heldOnDisk) &&
-    sameItems(a.tickets.map(ticketText), b.tickets.map(ticketText)) &&
     sameItems(Object.entries(a.names).map(String).sort(), Object.entries(b.names).map(String).sort())
+  );
+}
+
+/** Whether two entries of a peer have the same content, apart from what it offers and holds, and the names of that. */
+export function differAtMostInOffers(a: PeerEntry, b: PeerEntry): boolean {
+  return (
+    a.process === b.process &&
+    a.isDeparted === b.isDeparted &&
+    a.isOrigin === b.isOrigin &&
+    a.pass?.serial === b.pass?.serial &&
+    sameItems(a.addresses, b.addresses) &&
+    sameItems(a.tags, b.tags) &&
+    (a.tickets === b.tickets || sameItems(a.tickets.map(ticketText), b.tickets.map(ticketText)))
   );
 }
 

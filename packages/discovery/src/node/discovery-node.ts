@@ -43,7 +43,7 @@ export class DiscoveryNode extends Closable implements Discovery {
     const scope = createDiscoveryScope(options);
     this.#parts = closingOnError(scope, () => new DiscoveryWiring(options, scope));
     const { transport, state, me } = this.#parts;
-    this.#watchers = new PeerWatchers(scope.runtime, state.watch, me);
+    this.#watchers = new PeerWatchers(scope, state.watch, me);
     this.#ticketChecks = new TicketChecks({
       scope,
       transport,

@@ -41,6 +41,36 @@ describe('watchPeers', () => {
     });
   });
 
+  it.each([0, 1_000])(
+    'combines the calls of thousands of listeners for other offers, but not those for a new offer or a tag, with %d offers before',
+    async (count) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { own, producer } = await start(world);
+        for (let index = 0; index < count; index++) advertise(producer, `${index}`);
+        advertise(producer, 'watched');
+        await world.sleep(5_000);
+        const listeners = Array.from({ length: 4_000 }, () => vi.fn());
+        for (const listener of listeners) own.watchPeers(WATCHED, listener);
+        const callsOfEach = (): number[] => [...new Set(listeners.map(({ mock }) => mock.calls.length))];
+        const sinceMs = world.now;
+        for (let index = 0; index < 10; index++) {
+          const isOffered = Promise.withResolvers<void>();
+          own.watchPeers(streamId(`new ${index}`), isOffered.resolve);
+          advertise(producer, `new ${index}`);
+          await isOffered.promise;
+        }
+        await world.sleep(100);
+        expect(world.now - sinceMs).toBeLessThan(500);
+        expect(callsOfEach()).toEqual([1]);
+        producer.addTags('changed');
+        await world.sleep(100);
+        expect(callsOfEach()).toEqual([2]);
+        await world.sleep(1_000);
+        expect(callsOfEach()).toEqual([3]);
+      });
+    },
+  );
+
   it('reports the changes and the departure of a peer', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { producer, other, calls } = await start(world);

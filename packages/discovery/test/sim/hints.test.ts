@@ -177,19 +177,3 @@ it('a hint replaces the previous one, and changes the catalog only if it differs
     expect(receiver.discovery.catalog).toBe(catalog);
   });
 });
-
-it('a hint calls only the listeners for its offer, and the next entry calls all of them', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const [server, user] = (await startCluster(world, 2)) as [Node, Node];
-    await offerInOrder(server, user, 1);
-    await delayAnnouncements(world, server);
-    const called: string[] = [];
-    for (const name of ['0', 'new']) user.discovery.watchPeers(idOf(name), () => called.push(name));
-    user.discovery.watchPeers(server.discovery.me.peer, () => called.push('peer'));
-    offer(server, 'new');
-    await user.discovery.watch().until(() => knows(user, 'new'));
-    await world.sleep(1);
-    expect(called.splice(0)).toEqual(['new']);
-    await world.sleep(5_000);
-    expect(new Set(called)).toEqual(new Set(['0', 'new', 'peer']));
-  }));

@@ -19,6 +19,7 @@ interface Load {
 
 const loads: Readonly<Record<string, Load>> = {
   'in-order/streams-1000': { what: 'streams', count: 1_000, nodes: 2 },
+  'in-order/streams-3000': { what: 'streams', count: 3_000, nodes: 2 },
   'in-order/functions-1000': { what: 'functions', count: 1_000, nodes: 2 },
   'in-order/maps-50': { what: 'maps', count: 50, nodes: 3 },
   'in-order/maps-50-restart': { what: 'maps', count: 50, nodes: 3, isRestart: true },

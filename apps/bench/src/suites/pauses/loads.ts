@@ -85,6 +85,16 @@ export const loads: Readonly<Record<string, Load>> = {
       return () => Promise.all(range(2_000).map((value) => count(value)));
     },
   },
+  'handlers-beside-calls-2000': {
+    async prepare(node) {
+      const definitions = range(2_000).map((index) => fn<number, number>(`function ${index}`));
+      const calls = definitions.map((definition) => node.functions.caller(definition)(1));
+      return async () => {
+        await sliced(definitions, (definition) => node.functions.handler(definition, (value) => value));
+        await Promise.all(calls);
+      };
+    },
+  },
   'slow-machine-2000': {
     async prepare(node) {
       const scan = machine({ signature: 'bench.scan', initial: initialRows, apply: countIn, query: countIn });

@@ -32,7 +32,7 @@ export function iteratorOf<T>(
  *
  * @returns the result of `wait`, or `end` when `signal` is aborted first.
  */
-export async function endedBy<T, End>(
+async function endedBy<T, End>(
   signal: AbortSignal | undefined,
   wait: Promise<T>,
   end: End,

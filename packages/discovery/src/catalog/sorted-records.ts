@@ -49,7 +49,7 @@ export class SortedRecords {
   }
 
   set(record: PeerRecord): void {
-    const { page, index, record: before } = this.#find(record.peer);
+    const { page, index, record: before } = this.#find(record.entry.peer);
     const records = (this.#pages[page] ?? []).toSpliced(index, before === undefined ? 0 : 1, record);
     const half = records.length >> 1;
     this.#replace(
@@ -81,11 +81,11 @@ export class SortedRecords {
     let index = 0;
     for (let end = records.length; index < end;) {
       const middle = (index + end) >> 1;
-      if ((records[middle] as PeerRecord).peer < peer) index = middle + 1;
+      if ((records[middle] as PeerRecord).entry.peer < peer) index = middle + 1;
       else end = middle;
     }
     const record = records[index];
-    return { page, index, record: record?.peer === peer ? record : undefined };
+    return { page, index, record: record?.entry.peer === peer ? record : undefined };
   }
 
   /** Returns the last page that begins at or before a peer, or the first page. */
@@ -93,7 +93,7 @@ export class SortedRecords {
     let page = 0;
     for (let end = this.#pages.length; end - page > 1;) {
       const middle = (page + end) >> 1;
-      if (((this.#pages[middle] as RecordPage)[0] as PeerRecord).peer <= peer) page = middle;
+      if (((this.#pages[middle] as RecordPage)[0] as PeerRecord).entry.peer <= peer) page = middle;
       else end = middle;
     }
     return page;

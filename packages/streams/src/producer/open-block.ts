@@ -1,5 +1,4 @@
 import type { Runtime } from '@mosaik/primitives';
-import { BLOCK_BYTES } from '../wire/block.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
 
 /**
@@ -8,10 +7,16 @@ import type { SealScheduler } from './seal-scheduler.ts';
  */
 const FEW_CONSUMERS = 4;
 
-/** Size of the full blocks in a burst. They share a turn of the event loop and a write to the socket, which saves a fifth of the CPU time. */
-const BURST_BYTES = 4 * BLOCK_BYTES;
+/** Maximum size of a burst: four datums of 64 KiB. They share a turn of the event loop and a write to the socket, which saves a fifth of the CPU time. */
+const BURST_BYTES = 264 * 1024;
 /** Time after which a burst ends, in ms. Blocks that take longer to fill gain little from it, and would delay other events. */
 const BURST_MS = 0.25;
+/**
+ * Bursts begin after this number of full blocks that were at most {@link STEADY_MS} apart. A burst is sent at the end of its turn, so it would wait
+ * for any other work that the application does between its sends.
+ */
+const STEADY_BLOCKS = 32;
+const STEADY_MS = 2;
 
 interface OpenBlockOptions {
   readonly runtime: Runtime;
@@ -35,6 +40,8 @@ export class OpenBlock {
   #burstBytes = 0;
   /** The value of `SealScheduler.fullBlocks` after the last full block of this producer. */
   #fullBlocks = 0;
+  #filledAtMs = Number.NEGATIVE_INFINITY;
+  #steadyBlocks = 0;
 
   constructor(options: OpenBlockOptions) {
     this.#options = options;
@@ -56,12 +63,9 @@ export class OpenBlock {
 
   /** Call this after adding data that has filled the block. `bytes` is the size that counts towards the burst; without it, the burst ends. */
   filled(bytes: number = BURST_BYTES): void {
-    const { runtime, seals, seal, pause } = this.#options;
+    const { runtime, seal, pause } = this.#options;
     seal();
-    // The blocks of several busy producers share a turn anyway.
-    this.#burstBytes += seals.fullBlocks === this.#fullBlocks ? bytes : BURST_BYTES;
-    this.#fullBlocks = ++seals.fullBlocks;
-    if (this.#burstBytes < BURST_BYTES && runtime.now() - this.#burstSinceMs < BURST_MS) return;
+    if (this.#continuesBurst(bytes)) return;
     this.#turn ??= new Promise((resolve) =>
       runtime.yieldTo(() => {
         this.#turn = undefined;
@@ -71,6 +75,20 @@ export class OpenBlock {
         resolve(pause());
       }),
     );
+  }
+
+  /** Counts a full block. Returns whether another one of this size may follow in this turn. */
+  #continuesBurst(bytes: number): boolean {
+    const { runtime, seals } = this.#options;
+    const nowMs = runtime.now();
+    // The blocks of several busy producers share a turn anyway.
+    const isSteady = seals.fullBlocks === this.#fullBlocks && nowMs - this.#filledAtMs < STEADY_MS;
+    this.#steadyBlocks = isSteady ? this.#steadyBlocks + 1 : 0;
+    this.#fullBlocks = ++seals.fullBlocks;
+    this.#filledAtMs = nowMs;
+    this.#burstBytes += bytes;
+    const hasRoom = this.#burstBytes + bytes <= BURST_BYTES && nowMs - this.#burstSinceMs < BURST_MS;
+    return hasRoom && this.#steadyBlocks >= STEADY_BLOCKS;
   }
 
   #sealAfterTurn(): void {

@@ -215,8 +215,8 @@ export class BlockWriter {
   }
 
   #tryInPlace<T>(sequence: Sequence, datum: T, codec: InPlaceCodec<T>): number | undefined {
-    // Successive data often has about the same size, and an attempt without enough room ends with an exception.
-    const expected = this.#lastLength + (this.#lastLength > SHARED_SLAB_BYTES_MAX ? SLAB_BYTES_MIN : 0);
+    // Successive large data often has about the same size.
+    const expected = this.#lastLength > SHARED_SLAB_BYTES_MAX ? this.#lastLength + SLAB_BYTES_MIN : 0;
     if (this.#count === 0) this.#begin(this.#isContiguous ? this.#next : sequence, expected);
     else this.#reserve(ROOM_BYTES + expected);
     const lengthAt = writeVarint(this.#slab, this.#end, sequence - this.#next);

@@ -139,12 +139,13 @@ it('a producer that sends from a timer does not wait for the turns of busy ones'
   }));
 
 it.each([
-  { producers: 1, datumMs: 0, blocks: 4 },
-  { producers: 1, datumMs: 0.3, blocks: 1 },
-  { producers: 2, datumMs: 0, blocks: 1 },
+  { producers: 1, workMs: 0, every: 1, blocks: 4 },
+  { producers: 1, workMs: 0.3, every: 1, blocks: 1 },
+  { producers: 1, workMs: 30, every: 10, blocks: 1 },
+  { producers: 2, workMs: 0, every: 1, blocks: 1 },
 ])(
-  'each of $producers busy producers fills $blocks blocks in a turn if a block takes $datumMs ms',
-  ({ producers, datumMs, blocks }) =>
+  'each of $producers busy producers fills $blocks blocks in a turn, with $workMs ms of other work for every $every datums',
+  ({ producers, workMs, every, blocks }) =>
     inWorld({ seed: 1 }, async (world) => {
       const { streams, host, transport } = (await startNodes(world, 'node')).node;
       const now = transport.runtime.now.bind(transport.runtime);
@@ -154,9 +155,9 @@ it.each([
       const loops = definitions.slice(0, producers).map(async (definition) => {
         const producer = streams.producer(definition, ONLINE);
         const { counts, count } = turnCounter(host.runtime);
-        for (const n of range(0, 20)) {
+        for (const n of range(0, 60)) {
           count();
-          spentMs += datumMs;
+          if (n % every === 0) spentMs += workMs;
           await producer.send({ n, weight });
         }
         return Math.max(...counts);

@@ -66,6 +66,8 @@ export class FunctionsNode extends Closable implements Functions {
   /** Counts these changes at once. `#changes` has the last count that its listeners know. */
   #version = 0;
   #isNotifyPending = false;
+  /** The listeners of calls that wait for a handler, by their function. */
+  readonly #callListeners = new Map<FunctionId, Set<() => void>>();
   readonly #callerChecks: CallerChecks;
   readonly #lines: NodeLines;
   #refusesCalls = false;
@@ -154,13 +156,13 @@ export class FunctionsNode extends Closable implements Functions {
       withdraw: () => {
         advertised[Symbol.dispose]();
         this.#handlers.delete(id);
-        this.#handlersChanged();
+        this.#handlersChanged(id);
       },
     });
     this.#handlers.set(id, handler);
     this.#running.add(handler);
     scope.onClose(() => void this.#running.delete(handler));
-    this.#handlersChanged();
+    this.#handlersChanged(id);
     return handler;
   }
 
@@ -182,6 +184,7 @@ export class FunctionsNode extends Closable implements Functions {
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,
       version: () => this.#version,
+      awaitHandlers: (listener) => this.#awaitHandlers(definition.id, listener),
       pending: this.#pending,
       aborts: this.#aborts,
       wakes: this.#wakes,
@@ -274,16 +277,28 @@ export class FunctionsNode extends Closable implements Functions {
     this.#notify();
   }
 
-  /** Reports the first change of a turn at once, and the others together. Otherwise each handler of a loop would wake all waiting calls. */
-  #handlersChanged(): void {
+  /** Wakes the calls of one function at once, and all other listeners after this turn. Otherwise each handler of a loop would wake all of them. */
+  #handlersChanged(id: FunctionId): void {
     this.#version++;
+    const listeners = this.#callListeners.get(id) ?? new Set();
+    for (const listener of [...listeners]) if (listeners.has(listener)) listener();
     if (this.#isNotifyPending) return;
     this.#isNotifyPending = true;
     this.#scope.runtime.yieldTo(() => {
       this.#isNotifyPending = false;
       this.#notify();
     });
-    this.#notify();
+  }
+
+  /** Calls `listener` after each change, and at once if the handler of this function on this node has changed. */
+  #awaitHandlers(id: FunctionId, listener: () => void): () => void {
+    const listeners = this.#callListeners.get(id) ?? new Set();
+    this.#callListeners.set(id, listeners.add(listener));
+    const unsubscribe = this.#changes.subscribe(listener);
+    return () => {
+      unsubscribe();
+      if (listeners.delete(listener) && listeners.size === 0) this.#callListeners.delete(id);
+    };
   }
 
   #notify(): void {

@@ -61,6 +61,7 @@ interface CallerNodeOptions {
   readonly changes: WatchSource<number>;
   /** Returns the number of these changes, including those that `changes` has not reported yet. */
   readonly version: () => number;
+  readonly awaitHandlers: CallRoute['awaitHandlers'];
   /** The pending calls of all callers of this node. */
   readonly pending: InFlightSet<PendingCall>;
   /** Shared by all callers of this node, see `CallRoute`. */
@@ -294,6 +295,7 @@ export class CallerNode {
       refusalOf: tickets.isNeeded ? (handler) => this.#knownTickets?.refusalOf(handler) : undefined,
       hasUnchecked: () => this.#knownTickets?.arePending === true,
       subscribe: (listener) => changes.subscribe(listener),
+      awaitHandlers: this.#options.awaitHandlers,
       pendingDiscovery: this.#options.pendingDiscovery,
       aborts,
       wakes: this.#options.wakes,

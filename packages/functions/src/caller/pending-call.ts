@@ -298,7 +298,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
 
   #waitForHandler(): void {
     const { route } = this.#options;
-    const stop = route.subscribe(() => {
+    const stop = route.awaitHandlers(() => {
       if (route.known() === 0) return;
       // Thousands of calls may have waited for the restart of the only handler.
       if (route.wakes.spendItems() === undefined) return this.tryAgain();

@@ -38,6 +38,8 @@ export interface CallRoute {
   readonly refusalOf: ((handler: PeerInfo) => string | undefined) | undefined;
   /** Calls `listener` when the known handlers may have changed. */
   readonly subscribe: (listener: () => void) => () => void;
+  /** Like `subscribe`, which reports a new handler on this node only after the turn. This reports it at once, before later calls can overtake. */
+  readonly awaitHandlers: (listener: () => void) => () => void;
   /** Returns a promise if this node's entry does not contain its latest changes yet, or it has just started and knows no other handlers. */
   readonly pendingDiscovery: () => Promise<void> | undefined;
   /** Limits the aborted calls of this node that are reported in one turn of the event loop. */

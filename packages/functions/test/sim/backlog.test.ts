@@ -18,9 +18,23 @@ describe('thousands of calls that wait at their caller', () => {
       await world.sleep(100);
       using checks = vi.spyOn(CallerNode.prototype, 'candidates', 'get');
       for (const definition of definitions) functions.handler(definition, (value) => value);
-      expect(checks.mock.calls.length).toBeLessThan(2 * calls.length);
+      expect(checks.mock.calls.length).toBeLessThan(5 * calls.length);
       expect(callers.every((call) => call.when().available().isMet)).toBe(true);
       expect(await Promise.all(calls)).toEqual(definitions.map((_, index) => index));
+    });
+  });
+
+  it('are not overtaken by a new call when their handler is added after another one', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { functions } = (await startNodes(world, 'node')).node;
+      const work = functions.caller(Work);
+      const early = work(1);
+      await world.sleep(100);
+      const order: number[] = [];
+      functions.handler(fn('other'), () => {});
+      functions.handler(Work, (value) => void order.push(value));
+      await Promise.all([early, work(2)]);
+      expect(order).toEqual([1, 2]);
     });
   });
 

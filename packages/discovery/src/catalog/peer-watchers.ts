@@ -15,7 +15,7 @@ import { type PeerInfo, peerInfo } from './peer-info.ts';
 
 /** Maximum number of changed entries that are searched for each watched id. With more, notifying all listeners is faster. */
 const SEARCHED_MAX = 8;
-/** Time after calling many listeners in which minor changes are collected, in ms for each listener. A call takes about a twentieth of it. */
+/** Time after calling many listeners of a peer in which its minor changes are collected, in ms for each listener. A call takes about a twentieth of it. */
 const REST_MS_PER_LISTENER = 0.25;
 
 interface Watcher {
@@ -36,9 +36,8 @@ export class PeerWatchers {
   readonly #byId = new Map<UniqueId, Map<() => void, Watcher>>();
   readonly #scope: Scope;
   readonly #budget: TurnBudget;
-  /** Peers with minor changes during the current rest. Invariant: a timer for its end is set while there are any. */
-  readonly #delayed = new Map<PeerId, PeerInfo>();
-  #restsUntilMs = Number.NEGATIVE_INFINITY;
+  /** Peers whose listeners rest, with their state after the last minor change since then. */
+  readonly #resting = new Map<PeerId, PeerInfo | undefined>();
 
   constructor(scope: Scope, catalogs: Watch<Catalog>, ownEntries: Watch<PeerEntry>) {
     this.#scope = scope;
@@ -74,26 +73,22 @@ export class PeerWatchers {
 
   /** @param peers the changed peers, first as they were and then as they are. */
   #onChange(peers: readonly PeerInfo[]): void {
-    const restMs = this.#restsUntilMs - this.#scope.runtime.now();
-    if (restMs <= 0 || !isMinorChange(peers)) {
-      this.#notifyAll(peers);
-      return;
-    }
-    const [before, after] = peers;
-    if (this.#delayed.size === 0) this.#scope.after(restMs, () => this.#endRest());
-    this.#delayed.set(after.peer, after);
-    this.#notify(this.#changedOffers(before, after));
-  }
-
-  #endRest(): void {
-    const peers = [...this.#delayed.values()];
-    this.#delayed.clear();
-    this.#notifyAll(peers);
+    if (isMinorChange(peers) && this.#resting.has(peers[1].peer)) {
+      this.#resting.set(peers[1].peer, peers[1]);
+      this.#notify(this.#changedOffers(...peers));
+    } else this.#notifyAll(peers);
   }
 
   #notifyAll(peers: readonly PeerInfo[]): void {
     const count = this.#notify(this.#idsOf(peers));
-    if (count > ITEMS_PER_TURN) this.#restsUntilMs = this.#scope.runtime.now() + count * REST_MS_PER_LISTENER;
+    const peer = peers.at(-1)?.peer;
+    if (count <= ITEMS_PER_TURN || peer === undefined || this.#resting.has(peer)) return;
+    this.#resting.set(peer, undefined);
+    this.#scope.after(count * REST_MS_PER_LISTENER, () => {
+      const changed = this.#resting.get(peer);
+      this.#resting.delete(peer);
+      if (changed !== undefined) this.#notifyAll([changed]);
+    });
   }
 
   /** Returns the offers that a peer has added or withdrawn, at least those that are watched. */

@@ -122,12 +122,13 @@ export function differAtMostInOffers(a: PeerEntry, b: PeerEntry): boolean {
     a.pass?.serial === b.pass?.serial &&
     sameItems(a.addresses, b.addresses) &&
     sameItems(a.tags, b.tags) &&
-    (a.tickets === b.tickets || sameItems(a.tickets.map(ticketText), b.tickets.map(ticketText)))
+    a.tickets.length === b.tickets.length &&
+    a.tickets.every((ticket, index) => isSameTicket(ticket, b.tickets[index] as Ticket))
   );
 }
 
-function ticketText(ticket: Ticket): string {
-  return `${ticket.class} ${ticket.expiresAtMs} ${ticket.data.join()}`;
+function isSameTicket(a: Ticket, b: Ticket): boolean {
+  return a.class === b.class && a.expiresAtMs === b.expiresAtMs && equalBytes(a.data, b.data);
 }
 
 function sameItems(a: readonly string[], b: readonly string[]): boolean {

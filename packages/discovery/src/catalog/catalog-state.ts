@@ -79,7 +79,7 @@ export class CatalogState {
   }
 
   peers(): PeerId[] {
-    return this.#records.values().map(({ peer }) => peer);
+    return this.#records.values().map(({ entry }) => entry.peer);
   }
 
   /** The items that reconciliation compares, including this node's own. */
@@ -91,7 +91,7 @@ export class CatalogState {
   #makeItems(): readonly SyncItem[] {
     const records = this.#records.clone();
     if (this.#own !== undefined) records.set(this.#own);
-    return records.values();
+    return records.values().map(({ item }) => item);
   }
 
   /** Returns the signed entry of a peer or of this node. For a peer that has left, returns its last entry. */
@@ -101,7 +101,7 @@ export class CatalogState {
 
   /** Returns the record of a peer or of this node. */
   recordOf(peer: PeerId): PeerRecord | undefined {
-    return peer === this.#own?.peer ? this.#own : this.#records.get(peer);
+    return peer === this.#own?.entry.peer ? this.#own : this.#records.get(peer);
   }
 
   /** Sets this node's own entry. It is sent to other nodes, but the catalog does not show it. */
@@ -119,7 +119,7 @@ export class CatalogState {
     this.#quota.copy(other.#quota);
     this.#memberships++;
     this.#changed();
-    if (this.#own !== undefined) this.remove(this.#own.peer);
+    if (this.#own !== undefined) this.remove(this.#own.entry.peer);
   }
 
   /** Whether the catalog has room for an entry from `introducer`. */
@@ -273,17 +273,10 @@ export class CatalogState {
 function createRecord({ entry, bytes }: SignedEntry, introducer: PeerId, rttMs?: number): PeerRecord {
   const { peer, version } = entry;
   const { buffer } = bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
-  return {
-    peer,
-    version,
-    fingerprint: fingerprintOf(peer, version),
-    entry,
-    signed: buffer,
-    introducer,
-    rttMs,
-  };
+  const item = { peer, version, fingerprint: fingerprintOf(peer, version) };
+  return { entry, signed: buffer, item, introducer, rttMs };
 }
 
-function introductionOf({ peer, signed, introducer }: PeerRecord): Introduction {
-  return { peer, bytes: signed.byteLength, introducer };
+function introductionOf({ entry, signed, introducer }: PeerRecord): Introduction {
+  return { peer: entry.peer, bytes: signed.byteLength, introducer };
 }

@@ -185,6 +185,11 @@ describe('the items for reconciliation', () => {
     expect(book.snapshot().has(peerId('self'))).toBe(false);
   });
 
+  it('do not refer to their entries, which a slow sync would keep in memory', () => {
+    for (const item of bookOf(2).items())
+      expect(Object.keys(item)).toEqual(['peer', 'version', 'fingerprint']);
+  });
+
   it('throw if a newer entry would be replaced, which would be a bug', () => {
     const book = bookOf(1);
     expect(() => book.put(entry(0, FIRST))).toThrow(/only replaced by a newer one/);

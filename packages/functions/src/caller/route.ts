@@ -38,7 +38,7 @@ export interface CallRoute {
   readonly refusalOf: ((handler: PeerInfo) => string | undefined) | undefined;
   /** Calls `listener` when the known handlers may have changed. */
   readonly subscribe: (listener: () => void) => () => void;
-  /** Like `subscribe`, which reports a new handler on this node only after the turn. This reports it at once, before later calls can overtake. */
+  /** Like `subscribe`, but reports a new handler on this node at once instead of after the turn. Otherwise later calls could overtake. */
   readonly awaitHandlers: (listener: () => void) => () => void;
   /** Returns a promise if this node's entry does not contain its latest changes yet, or it has just started and knows no other handlers. */
   readonly pendingDiscovery: () => Promise<void> | undefined;

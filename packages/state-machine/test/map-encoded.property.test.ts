@@ -13,12 +13,14 @@ function contextAt(index: number): ApplyContext {
 }
 
 const key = fc.oneof(
-  fc.constantFrom('', 'a', 'b', 'é', 'x'.repeat(23), 'x'.repeat(24), 'x'.repeat(5_000)),
+  fc.constantFrom('', 'a', 'b', 'é', 'é'.repeat(20), ...[23, 24, 255, 256, 5_000].map((n) => 'x'.repeat(n))),
   fc.string({ maxLength: 30 }),
 );
 const value = fc.oneof(
   fc.anything({ maxDepth: 2, withDate: true, withBigInt: true, withTypedArray: true, withMap: true }),
   fc.uint8Array({ maxLength: 300 }),
+  fc.string({ unit: 'grapheme', maxLength: 300, size: 'max' }),
+  fc.string({ maxLength: 300, size: 'max' }),
   fc.constantFrom<unknown>(undefined, null, true, 0, -1, 2 ** 40, 1.5, 'text', new Uint8Array(70_000)),
 );
 const command: fc.Arbitrary<MapCommand<unknown>> = fc.oneof(
@@ -105,11 +107,20 @@ describe('the replicated map, applied to encoded commands', () => {
     );
   });
 
+  it('recognizes an encoded put whose key is a UUID', () => {
+    const uuid = '123e4567-e89b-12d3-a456-426614174000';
+    const put = readPut(within(encodeCbor({ put: uuid, value: 'text' }))) as EncodedPut;
+    expect(textCodec.decode(viewOf(put.key))).toBe(uuid);
+    expect(decodeCbor(viewOf(put.value))).toBe('text');
+  });
+
   it('never treats a command that cannot be decoded as a put', async () => {
     const samples = [
       { put: 'a', value: new Uint8Array(300) },
       { put: 'b', value: 300 },
       { put: 'c', value: { d: [1.5, 'é'] } },
+      { put: 'd', value: 'text' },
+      { put: 'e'.repeat(24), value: 'x'.repeat(24) },
     ];
     const changed = fc
       .tuple(
@@ -119,7 +130,7 @@ describe('the replicated map, applied to encoded commands', () => {
       )
       .map(([sample, changes, cut]) => {
         const bytes = encodeCbor(sample).slice();
-        for (const [at, byte] of changes) bytes[at % Math.min(bytes.length, 20)] = byte;
+        for (const [at, byte] of changes) bytes[at % Math.min(bytes.length, 48)] = byte;
         return cut > 30 ? bytes.subarray(0, bytes.length - (cut - 30)) : bytes;
       });
     await fc.assert(

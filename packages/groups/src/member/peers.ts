@@ -67,6 +67,8 @@ export class Peers {
   readonly #isLeaving = new Map<MemberId, boolean>();
   /** Peers whose bond has ended, in the order in which the bonds ended. */
   readonly #gone = new Map<PeerId, GonePeer>();
+  /** The log lineage of each member that has left and not returned. Unlike `#gone`, it stays when the node joins again as another member. */
+  readonly #leftLineage = new Map<MemberId, Lineage | undefined>();
   /** This member itself, once its log is open. */
   self: { readonly member: MemberId; readonly peer: PeerId } | undefined;
   /** Whether this member cannot reach a majority of the voters. It reports this to its followers, which cannot know it otherwise. */
@@ -104,6 +106,7 @@ export class Peers {
     this.#byPeer.set(bond.peer, now);
     this.#remember(status.member, bond.peer);
     this.#gone.delete(bond.peer);
+    this.#leftLineage.delete(status.member);
     this.#sorted = undefined;
     return { before, now };
   }
@@ -132,6 +135,7 @@ export class Peers {
     // A member that leaves at once does not report this in its status before.
     const status = { ...known.status, isLeaving: known.status.isLeaving || kind === 'left' };
     setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
+    if (status.isLeaving) setNewest(this.#leftLineage, status.member, status.lineage, GONE_MAX);
     const atMs = bond.suspectedAtMs ?? nowMs;
     const isLost = kind === 'lost' || (kind === 'refused' && RECONNECTING.includes(code));
     const gone = { atMs, status, isLost, process: known.process, entryVersion: info?.version.update };
@@ -184,7 +188,7 @@ export class Peers {
 
   /** Whether a member of a log lineage has left the group, as opposed to having lost its connection. */
   hasLeft(lineage: Lineage | undefined): boolean {
-    return this.#gone.values().some(({ status }) => status.isLeaving && status.lineage?.id === lineage?.id);
+    return this.#leftLineage.values().some((left) => left?.id === lineage?.id);
   }
 
   /** Whether there is or was a bond with a peer. */

@@ -83,6 +83,40 @@ describe('the last voters in memory hand the state to a node that has closed the
     ));
 });
 
+describe('two nodes that reopen a group in memory found it again at once if the question of its last voter arrives late', () => {
+  async function firstCommandMs(world: World, group: Values): Promise<number> {
+    const sinceMs = world.now;
+    await group.execute({ put: 'x', value: 2 });
+    return world.now - sinceMs;
+  }
+
+  it('because the last voter has aborted its close', () =>
+    eachSeed({ count: 6, long: 50 }, (seed) =>
+      inWorld({ seed, network: { latencyMs: 20 } }, async (world) => {
+        const [returning, last] = await startVoters(world, 2, seed);
+        await returning.group.close();
+        await world.sleep(500);
+        const hurry = new AbortController();
+        void world.sleep(5).then(() => hurry.abort());
+        await last.group.close({ signal: hurry.signal });
+        await joinAgain(last);
+        expect(await firstCommandMs(world, await joinAgain(returning))).toBeLessThan(1_000);
+      }),
+    ));
+
+  it('because the other node stalls', () =>
+    eachSeed({ count: 6, long: 50 }, (seed) =>
+      inWorld({ seed, network: { latencyMs: 20 } }, async (world) => {
+        const [returning, last] = await startVoters(world, 2, seed);
+        await returning.group.close();
+        returning.host.stall(800);
+        await last.group.close();
+        await joinAgain(last);
+        expect(await firstCommandMs(world, await joinAgain(returning))).toBeLessThan(1_000);
+      }),
+    ));
+});
+
 describe('the last voter in memory closes without an alert', () => {
   /** Returns how long the last voter takes to close after the other one, with a latency of 40 ms. */
   async function closingMs(

@@ -6,6 +6,7 @@ import { incarnationOf } from '../wire/member.ts';
 import type { LeaderPlacement } from './leader-placement.ts';
 import { LeavingMembers } from './leaving-members.ts';
 import { type MembershipRules, type MemberView, planConfiguration } from './reconfiguration.ts';
+import { viewsForHandover } from './vote-handover.ts';
 
 const log = createLog('groups:membership');
 
@@ -86,7 +87,7 @@ export class MembershipManager {
     this.#noteAbsence(configuration);
     if (this.#isTransferring() || !isCommitted) return true;
     if (!this.#wantsToLead()) {
-      this.transferLeadership();
+      if (!this.#movesVotesFirst(configuration)) this.transferLeadership();
       return true;
     }
     // A second voter that ends at once, such as a script, would stop the group.
@@ -94,6 +95,21 @@ export class MembershipManager {
     if (this.#adjust(configuration) || this.#bridgePartition()) return true;
     this.#moveLeadership();
     return this.#isExpecting(configuration);
+  }
+
+  /**
+   * Lets a leaving leader give votes to learners on disk until the voters that stay are a majority. Returns whether its transfer has to wait.
+   * A successor with a slow disk would return the leadership to a leaving voter before it has made any change.
+   */
+  #movesVotesFirst(configuration: Configuration): boolean {
+    const { peers, rules, isLeaving, isEphemeral } = this.#options;
+    if (!isLeaving()) return false;
+    const mayLead = (id: MemberId): boolean => this.#mayLead(id);
+    const views = viewsForHandover({ configuration, members: this.#views(configuration), mayLead }, rules);
+    if (views === undefined) return false;
+    if (this.#adjust(configuration, views)) return true;
+    // Another leaving voter can be replaced soon. A leader that leaves for good does not wait for this, because only a successor can remove it.
+    return !isEphemeral() && configuration.voters.some((id) => peers.isLeaving(id));
   }
 
   /** Whether a transfer is under way. One to a member that has left is cancelled, because commands wait for it. */
@@ -302,8 +318,8 @@ export class MembershipManager {
     return planConfiguration({ self, configuration, members, lastIndex }, rules);
   }
 
-  #adjust(configuration: Configuration): boolean {
-    const members = this.#views(configuration).map((view) => ({
+  #adjust(configuration: Configuration, views = this.#views(configuration)): boolean {
+    const members = views.map((view) => ({
       ...view,
       isUnconfirmed: this.#unconfirmed.has(view.id) || view.match < this.#leaveIndex,
     }));

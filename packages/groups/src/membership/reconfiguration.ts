@@ -294,7 +294,8 @@ function largestOddUpTo(count: number): number {
   return count > 2 && count % 2 === 0 ? count - 1 : count;
 }
 
-function seatsOf({ voters, seats }: Configuration): number {
+/** Returns the number of voters that a group has while no voter is being replaced. */
+export function seatsOf({ voters, seats }: Configuration): number {
   return seats ?? largestOddUpTo(voters.length);
 }
 

@@ -6,17 +6,32 @@ import { expect, it, onTestFinished } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, type Node, startNode } from './cluster.ts';
 
-/** Starts five voters and five learners on disk. */
-async function startFleet(world: World, voterSyncMs = 1, learnerSyncMs = voterSyncMs) {
+interface FleetOptions {
+  readonly maxVoters?: number;
+  /** Number of members. Default: twice `maxVoters`. */
+  readonly size?: number;
+  readonly voterSyncMs?: number | undefined;
+  readonly learnerSyncMs?: number;
+}
+
+/** Starts voters and learners on disk. */
+async function startFleet(
+  world: World,
+  { maxVoters = 5, size = 2 * maxVoters, voterSyncMs = 1, learnerSyncMs = voterSyncMs }: FleetOptions = {},
+) {
   const nodes: Node[] = [];
-  for (let index = 0; index < 10; index++) {
-    const syncMs = index < 5 ? voterSyncMs : learnerSyncMs;
+  for (let index = 0; index < size; index++) {
+    const syncMs = index < maxVoters ? voterSyncMs : learnerSyncMs;
     const storage = simulated(createDisk(world.host(`n${index}`), { runtime: world.runtime, syncMs }));
-    const node = await startNode(world, `n${index}`, { bootstrap: ['sim://n0'], storage });
+    const node = await startNode(world, `n${index}`, {
+      bootstrap: ['sim://n0'],
+      storage,
+      consensus: { maxVoters },
+    });
     await node.group.execute({ put: 'count', value: index });
     nodes.push(node);
   }
-  await world.until(() => isFormed(nodes, 5), { withinMs: 20_000 });
+  await world.until(() => isFormed(nodes, maxVoters), { withinMs: 20_000 });
   await world.sleep(15_000);
   const learners = nodes.filter(({ group }) => group.stats.role === 'learner');
   return { learners, voters: nodes.filter((node) => !learners.includes(node)) };
@@ -26,8 +41,8 @@ async function closeAll(world: World, nodes: readonly Node[], spreadMs = 0): Pro
   await Promise.all(nodes.map(({ close }) => world.sleep(spreadMs * world.runtime.random()).then(close)));
 }
 
-async function executeCommand(world: World, { group }: Node): Promise<void> {
-  await withTimeout(world.runtime, { what: 'a command', timeoutMs: 10_000 }, (signal) =>
+async function executeCommand(world: World, { group }: Node, timeoutMs = 10_000): Promise<void> {
+  await withTimeout(world.runtime, { what: 'a command', timeoutMs }, (signal) =>
     group.execute({ put: 'count', value: 0 }, { signal }),
   );
 }
@@ -44,7 +59,7 @@ it.for([
   ({ stallMs = 0, spreadMs = 0, latencyMs = 1, syncMs }) =>
     eachSeed({ count: 1, long: 25 }, (seed) =>
       inWorld({ seed, network: { latencyMs } }, async (world) => {
-        const { voters, learners } = await startFleet(world, syncMs);
+        const { voters, learners } = await startFleet(world, { voterSyncMs: syncMs });
         if (stallMs > 0) for (const { host } of learners) host.stall(stallMs);
         await closeAll(world, voters, spreadMs);
         await executeCommand(world, learners[0] as Node);
@@ -52,19 +67,52 @@ it.for([
     ),
 );
 
-it.for([36, 132])(
-  'voters on slow disks that all close wait while elections take longer than leaveTimeoutMs (seed %i)',
+it.for([
+  { learnerSyncMs: 500 },
+  { learnerSyncMs: 2_000 },
+  { learnerSyncMs: 700, spreadMs: 2_000 },
+  { learnerSyncMs: 700, maxVoters: 5 },
+])(
+  'learners on slow disks continue a group whose voters on fast disks all close, with %o',
+  { timeout: 600_000 },
+  ({ learnerSyncMs, spreadMs = 0, maxVoters = 3 }) =>
+    eachSeed({ count: 4, long: 25 }, (seed) =>
+      inWorld({ seed, network: { latencyMs: 1 } }, async (world) => {
+        const { voters, learners } = await startFleet(world, { maxVoters, learnerSyncMs });
+        await closeAll(world, voters, spreadMs);
+        // An election and a command take several writes to these disks.
+        await executeCommand(world, learners[0] as Node, 60_000);
+      }),
+    ),
+);
+
+it('learners on slow disks continue a group whose leader closes just after another voter has failed', () =>
+  eachSeed({ count: 2, long: 25 }, (seed) =>
+    inWorld({ seed, network: { latencyMs: 1 } }, async (world) => {
+      const { voters, learners } = await startFleet(world, { maxVoters: 3, learnerSyncMs: 700 });
+      const failed = voters.find(({ group }) => group.stats.role === 'voter');
+      failed?.host.crash({ mode: 'powerLoss' });
+      await closeAll(
+        world,
+        voters.filter((node) => node !== failed),
+      );
+      await executeCommand(world, learners[0] as Node, 60_000);
+    }),
+  ));
+
+it.for([4, 6])(
+  'voters that all close wait while the elections of slow learners take longer than leaveTimeoutMs (seed %i)',
   (seed) =>
     inWorld({ seed, network: { latencyMs: 1 } }, async (world) => {
-      const { voters, learners } = await startFleet(world, 400);
-      await closeAll(world, voters);
-      await executeCommand(world, learners[0] as Node);
+      const { voters, learners } = await startFleet(world, { maxVoters: 3, learnerSyncMs: 2_000 });
+      await closeAll(world, voters, 2_000);
+      await executeCommand(world, learners[0] as Node, 60_000);
     }),
 );
 
-it('voters on disk wait for three periods at most if the elections of slow learners never end', () =>
+it('a voter on disk waits for three periods at most if the elections of slow learners never end', () =>
   inWorld({ seed: 1, network: { latencyMs: 1 } }, async (world) => {
-    const { voters } = await startFleet(world, 1, 700);
+    const { voters } = await startFleet(world, { maxVoters: 1, size: 3, learnerSyncMs: 700 });
     const sinceMs = world.now;
     await closeAll(world, voters);
     expect(world.now - sinceMs).toBeLessThan(16_000);

@@ -96,7 +96,7 @@ export class CallerNode {
   #candidates: readonly PeerInfo[] = [];
   /** The results of the ticket rules for the known handlers. Undefined if handlers need no tickets. */
   #tickets: KnownTickets | undefined;
-  /** The `version` for which the candidates were determined. */
+  /** Number of changes of the handlers and of rechecks when the candidates were determined. */
   #candidatesAt = -1;
 
   constructor(options: CallerNodeOptions) {
@@ -123,11 +123,12 @@ export class CallerNode {
     return this.#known;
   }
 
-  /** Reads the handlers again if they have changed. */
+  /** Reads the handlers again if they have changed, or if their tickets may have been revoked. */
   #refresh(): void {
     const { version, handlers, settings, scope, tickets } = this.#options;
-    if (this.#candidatesAt === version()) return;
-    this.#candidatesAt = version();
+    const changes = version() + (tickets.isNeeded ? tickets.rechecks() : 0);
+    if (this.#candidatesAt === changes) return;
+    this.#candidatesAt = changes;
     const { requireIf } = settings;
     this.#known = handlers();
     this.#tickets = tickets.isNeeded ? new KnownTickets(this.#known, tickets) : undefined;

@@ -5,7 +5,10 @@ import type { PeerId, Scope, Timer } from '@mosaik/primitives';
 const UNUSED_MS = 30_000;
 
 /** Checks the tickets of handlers for a caller. */
-export type HandlerTickets = Pick<TicketCheck, 'isNeeded' | 'refusalOf'>;
+export interface HandlerTickets extends Pick<TicketCheck, 'isNeeded' | 'refusalOf'> {
+  /** Returns the number of calls of `recheck` on the rules. The check reports them only in a later turn. */
+  rechecks(): number;
+}
 
 /** The results of a check for all known handlers. Each pending call looks up its handler after each change of the catalog. */
 export class KnownTickets {
@@ -63,6 +66,7 @@ export class CallerChecks {
     const key = rules.map((one) => this.#ids.get(one)).join();
     return {
       isNeeded: rules.length > 0,
+      rechecks: () => rules.reduce((sum, { rechecks }) => sum + (rechecks?.value ?? 0), 0),
       refusalOf: (peer) =>
         this.#options.scope.isClosing ? 'this node is closed' : this.#use(key, rules).refusalOf(peer),
     };

@@ -233,3 +233,27 @@ it('a handler lets other events run while it verifies the tickets of many caller
     expect(running).toBe(40);
     expect(work.max).toBeLessThan(40);
   }));
+
+it('calls that begin in the same turn as recheck go to a valid handler, and none to a revoked one', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, revoked, valid } = await startNodes(world, 'caller', 'revoked', 'valid');
+    let isRevoked = false;
+    const rules = ticketRules({
+      signature: 'pass',
+      class: uniqueId('pass'),
+      isValid: (_, { peer }) => !isRevoked || peer === valid.discovery.me.peer,
+    });
+    for (const node of [revoked, valid]) giveTicket(node, 'pass', 3_600_000);
+    const run = vi.fn(() => 1);
+    revoked.functions.handler(Read, run);
+    valid.functions.handler(Read, () => 2);
+    const read = caller.functions.caller(Read, { ticketRules: rules });
+    const readMany = (): Promise<number[]> => Promise.all(Array.from({ length: 10 }, () => read(0)));
+    await world.until(() => read.why().facts['known'] === 2 && read.why().facts['unwanted'] === 0);
+    expect(new Set(await readMany())).toEqual(new Set([1, 2]));
+    run.mockClear();
+    isRevoked = true;
+    rules.recheck();
+    expect(await readMany()).toEqual(Array(10).fill(2));
+    expect(run).not.toHaveBeenCalled();
+  }));

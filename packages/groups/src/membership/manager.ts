@@ -44,6 +44,8 @@ export class MembershipManager {
   #unconfirmed = new Set<MemberId>();
   /** Index of the first entry after this leader began to leave. 0 while it stays. */
   #leaveIndex = 0;
+  /** The voters at that time. Empty after a change of the leadership: if it returns to this member, a transfer has not helped. */
+  #earlierVoters: readonly MemberId[] = [];
   /** Monotonic time of the last transfer because of a partial partition, in ms. */
   #partitionTransferAtMs = Number.NEGATIVE_INFINITY;
   #admittedAtMs = Number.NEGATIVE_INFINITY;
@@ -65,13 +67,16 @@ export class MembershipManager {
    * could never undo the promotion of a successor that has just failed.
    */
   leaving(): void {
-    this.#leaveIndex = this.#options.replica.status.lastIndex + 1;
+    const { lastIndex, configuration } = this.#options.replica.status;
+    this.#leaveIndex = lastIndex + 1;
+    this.#earlierVoters = configuration.configuration.voters;
   }
 
   /** Clears the times of absent and leaving members. Only a leader updates them, so call it when the leadership changes. */
   reset(): void {
     this.#absentSinceMs.clear();
     this.#leavers.clear();
+    this.#earlierVoters = [];
   }
 
   responded(id: MemberId): void {
@@ -99,11 +104,12 @@ export class MembershipManager {
 
   /**
    * Lets a leaving leader give votes to learners on disk until the voters that stay are a majority. Returns whether its transfer has to wait.
-   * A successor with a slow disk would return the leadership to a leaving voter before it has made any change.
+   * A promoted learner with a slow disk would return the leadership to a leaving voter before it has made any change. An earlier voter
+   * takes over at once, because it has time to wait for silent members, and may reach learners that this member does not.
    */
   #movesVotesFirst(configuration: Configuration): boolean {
     const { peers, rules, isLeaving, isEphemeral } = this.#options;
-    if (!isLeaving()) return false;
+    if (!isLeaving() || this.#successors().some(({ id }) => this.#earlierVoters.includes(id))) return false;
     const mayLead = (id: MemberId): boolean => this.#mayLead(id);
     const views = viewsForHandover({ configuration, members: this.#views(configuration), mayLead }, rules);
     if (views === undefined) return false;

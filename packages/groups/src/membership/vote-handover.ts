@@ -17,8 +17,8 @@ export function viewsForHandover(
   const { voters, learners } = configuration;
   const isSilent = ({ isBonded, silentTicks }: MemberView): boolean =>
     !isBonded || silentTicks > respondedWithinTicks;
-  const successors = members.filter(({ id }) => mayLead(id));
-  const staying = successors.filter((member) => voters.includes(member.id) && !isSilent(member)).length;
+  const successors = members.filter((member) => mayLead(member.id) && !isSilent(member));
+  const staying = successors.filter(({ id }) => voters.includes(id)).length;
   const spare = successors.filter(({ id, isEphemeral }) => learners.includes(id) && !isEphemeral).length;
   if (staying >= majority(voters.length) || staying + spare < majority(seatsOf(configuration)))
     return undefined;

@@ -100,6 +100,39 @@ it('learners on slow disks continue a group whose leader closes just after anoth
     }),
   ));
 
+/** Returns the members of a fleet with three voters and one learner. */
+async function startFour(world: World): Promise<Record<'leader' | 'voter' | 'staying' | 'learner', Node>> {
+  const { voters, learners } = await startFleet(world, { maxVoters: 3, size: 4 });
+  const isLeader = ({ group }: Node): number => Number(group.stats.role === 'leader');
+  const [voter, staying, leader] = voters.toSorted((a, b) => isLeader(a) - isLeader(b)) as [Node, Node, Node];
+  return { leader, voter, staying, learner: learners[0] as Node };
+}
+
+it('a voter that stays promotes a learner that the closing leader cannot reach', () =>
+  eachSeed({ count: 2, long: 25 }, (seed) =>
+    inWorld({ seed, network: { latencyMs: 40 } }, async (world) => {
+      const { leader, voter, staying, learner } = await startFour(world);
+      await executeCommand(world, staying);
+      world.faults.partition([leader.host], [learner.host]);
+      await closeAll(world, [leader, voter]);
+      await executeCommand(world, staying);
+    }),
+  ));
+
+it('a closing leader does not take the vote of a voter that stalls briefly, if another voter can lead', () =>
+  eachSeed({ count: 2, long: 25 }, (seed) =>
+    inWorld({ seed, network: { latencyMs: 1 } }, async (world) => {
+      const { leader, voter, staying, learner } = await startFour(world);
+      // A group at rest sends no heartbeats, so its leader would not notice the stall.
+      await executeCommand(world, staying);
+      voter.host.stall(2_200);
+      for (const atMs = world.now + 500; world.now < atMs; await world.sleep(100))
+        await executeCommand(world, staying);
+      await Promise.all([leader.close(), world.sleep(1_500).then(() => learner.host.crash())]);
+      await executeCommand(world, staying);
+    }),
+  ));
+
 it.for([4, 6])(
   'voters that all close wait while the elections of slow learners take longer than leaveTimeoutMs (seed %i)',
   (seed) =>

@@ -102,7 +102,7 @@ class LosslessCheck {
 
   #flawInObject(value: object, depth: number): Flaw | undefined {
     if (depth >= DEPTH_MAX) return flaw('a cycle, or nesting this deep,');
-    if (this.#isRepeated(value)) return flaw('a second reference to the same object');
+    if (isRepeated(value, this.#seen?.add(value))) return flaw(SECOND_REFERENCE);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype || isPlainPrototype(prototype)) {
       if (prototype === null && this.#seen !== undefined) return flaw('an object without a prototype');
@@ -120,19 +120,13 @@ class LosslessCheck {
   /** Checks an object, array, `Map` or `Set` without its content. */
   flawInContainer(value: object, depth: number): Flaw | undefined {
     if (depth >= DEPTH_MAX) return flaw('a cycle, or nesting this deep,');
-    if (this.#isRepeated(value)) return flaw('a second reference to the same object');
+    if (isRepeated(value, this.#seen?.addLarge(value))) return flaw(SECOND_REFERENCE);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (hasIgnoredFields(value, prototype)) return flaw(IGNORED_FIELDS);
     if (Array.isArray(prototype) || prototype === Map.prototype || prototype === Set.prototype)
       return undefined;
     const isPlain = prototype !== null && isPlainPrototype(prototype);
     return isPlain ? symbolFlaw(value) : flaw('an instance of a class');
-  }
-
-  /** Whether an object occurs a second time. Frozen objects may, except those that can still change. */
-  #isRepeated(value: object): boolean {
-    if (this.#seen?.add(value) !== false) return false;
-    return !Object.isFrozen(value) || WITHOUT_FIELDS.has(Object.getPrototypeOf(value));
   }
 
   #isBytes(value: object, prototype: unknown): boolean {
@@ -197,6 +191,12 @@ class LosslessCheck {
 
 const WITHOUT_FIELDS: ReadonlySet<unknown> = new Set([Map.prototype, Set.prototype, Date.prototype]);
 const IGNORED_FIELDS = 'a Map, Set or Date with a property';
+const SECOND_REFERENCE = 'a second reference to the same object';
+
+/** Whether an object occurs a second time. Frozen objects may, except those that can still change. */
+function isRepeated(value: object, isNew: boolean | undefined): boolean {
+  return isNew === false && (!Object.isFrozen(value) || WITHOUT_FIELDS.has(Object.getPrototypeOf(value)));
+}
 
 /** Detects mistakes such as `map[key] = value`. The encoder would omit that property. */
 function hasIgnoredFields(value: object, prototype: unknown): boolean {

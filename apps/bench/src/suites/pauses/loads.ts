@@ -105,6 +105,24 @@ export const loads: Readonly<Record<string, Load>> = {
       };
     },
   },
+  'snapshot-records-100000': {
+    async prepare(node) {
+      const records = machine({
+        signature: 'bench.records',
+        initial: () => new Map<number, object>(),
+        apply(state, first: number) {
+          for (let id = first; id < first + 100; id++)
+            state.set(id, { id, items: range(10).map((at) => ({ article: 10 * id + at, count: 1 })) });
+        },
+      });
+      const consensus = { ...ALONE.consensus, snapshotEvery: 2_000 };
+      const group = await node.groups.join({ key: 'records', machine: records, consensus });
+      for (const index of range(1_000)) await group.execute(100 * index);
+      return async () => {
+        while (group.stats.snapshotsTaken === 0) await group.execute(0);
+      };
+    },
+  },
   ...queueLoads,
   'streams-1000-loop': {
     async prepare(node) {

@@ -16,7 +16,7 @@ export const NO_LIMITS: DecodeOptions = {
 };
 /** The keys of a state come from commands, so one that had no snapshot would let any client stop all members. */
 export const STATE_LIMITS: DecodeOptions = { ...NO_LIMITS, allowsAnyKey: true };
-const { encode } = cborEncoder(STATE_LIMITS);
+const { encode, encodeInto } = cborEncoder(STATE_LIMITS);
 
 /** Maximum size of the CBOR in a chunk, in bytes. A piece with a large string or byte array has several chunks. */
 const CHUNK_BYTES = 1024 * 1024;
@@ -26,6 +26,8 @@ const SMALL_KEY_VALUES = 8;
 const TYPED_PART_BYTES = 4 * CHUNK_BYTES;
 /** Smaller encodings may share their memory with others. */
 const FREED_BYTES_MIN = 1024;
+/** Maximum size of the pieces that are encoded in the same memory. The encoder keeps that memory until it gets another one. */
+const REUSED_BYTES_MAX = 2 * CHUNK_BYTES;
 
 /*
  * A small state is one CBOR item. A large one is a sequence of pieces, each of which is a CBOR array:
@@ -91,23 +93,45 @@ export function capturePieces(
   state: object,
   counter: ValueCounter = new ValueCounter(),
 ): Generator<CapturedPiece, void, void> {
-  return piecesOf(state, { key: null, depth: 0, check: new RestorableParts(), counter });
+  const [check, encoder] = [new RestorableParts(), new PieceEncoder()];
+  return piecesOf(state, { key: null, depth: 0, check, counter, encoder });
 }
 
-function encodedNow(piece: StatePiece, effort: number): CapturedPiece {
-  return { chunks: [...chunksOf(() => piece)], effort };
+/**
+ * Encodes the pieces of one state in the same memory. New memory would grow in ten steps for each piece. During a full garbage collection of a
+ * large heap, each such allocation takes up to 10 ms.
+ */
+class PieceEncoder {
+  #memory: Uint8Array = new Uint8Array(0);
+
+  now(piece: StatePiece, effort: number): CapturedPiece {
+    return { chunks: this.#chunksOf(piece), effort };
+  }
+
+  *later(piece: () => StatePiece): Generator<Uint8Array, void, void> {
+    yield* this.#chunksOf(piece());
+  }
+
+  #chunksOf(piece: StatePiece): Uint8Array[] {
+    const end = encodeInto(piece, this.#memory, 0);
+    if (end !== undefined) return chunksOf(this.#memory.subarray(0, end));
+    const encoded = encode(piece);
+    const chunks = chunksOf(encoded);
+    if (encoded.length <= REUSED_BYTES_MAX) this.#memory = new Uint8Array(2 * encoded.length);
+    if (encoded.length >= FREED_BYTES_MIN) freeMemory(encoded);
+    return chunks;
+  }
 }
 
-function* chunksOf(piece: () => StatePiece): Generator<Uint8Array, void, void> {
-  const encoded = encode(piece());
+/** Copies the CBOR of a piece into its chunks. */
+function chunksOf(encoded: Uint8Array): Uint8Array[] {
   const parts = [...split(encoded)];
-  for (const [index, part] of parts.entries()) {
+  return parts.map((part, index) => {
     const chunk = new Uint8Array(1 + part.length);
     chunk[0] = index < parts.length - 1 ? PIECE_CONTINUES : PIECE_ENDS;
     chunk.set(part, 1);
-    yield chunk;
-  }
-  if (encoded.length >= FREED_BYTES_MIN) freeMemory(encoded);
+    return chunk;
+  });
 }
 
 /** The items of a container for the next piece. */
@@ -128,9 +152,9 @@ class PieceContent {
   }
 
   /** Strings and numbers cannot change, so commands need not wait until they are encoded. */
-  capture(): CapturedPiece {
-    if (!this.#isImmutable) return encodedNow(this.#piece(), 1);
-    return { chunks: chunksOf(() => this.#piece()), effort: this.#items.length / PIECE_VALUES };
+  capture(encoder: PieceEncoder): CapturedPiece {
+    if (!this.#isImmutable) return encoder.now(this.#piece(), 1);
+    return { chunks: encoder.later(() => this.#piece()), effort: this.#items.length / PIECE_VALUES };
   }
 
   #piece(): StatePiece {
@@ -154,6 +178,7 @@ interface ContainerPlace {
   readonly depth: number;
   readonly check: RestorableParts;
   readonly counter: ValueCounter;
+  readonly encoder: PieceEncoder;
 }
 
 function piecesOf(large: object, place: ContainerPlace): Generator<CapturedPiece, void, void> {
@@ -162,23 +187,23 @@ function piecesOf(large: object, place: ContainerPlace): Generator<CapturedPiece
 
 function* piecesOfTyped(
   array: TypedArray,
-  { key, depth, check }: ContainerPlace,
+  { key, depth, check, encoder }: ContainerPlace,
 ): Generator<CapturedPiece, void, void> {
   assertRestorable(check.accepts(array, depth));
-  yield encodedNow([TYPED, array.subarray(0, 0), key, array.length], 0);
+  yield encoder.now([TYPED, array.subarray(0, 0), key, array.length], 0);
   const length = TYPED_PART_BYTES / array.BYTES_PER_ELEMENT;
   for (let index = 0; index < array.length; index += length)
-    yield encodedNow([TYPED_PART, array.subarray(index, index + length), index], 1);
+    yield encoder.now([TYPED_PART, array.subarray(index, index + length), index], 1);
 }
 
 function* piecesOfContainer(
   container: Container,
   place: ContainerPlace,
 ): Generator<CapturedPiece, void, void> {
-  const { key, depth, check, counter } = place;
+  const { key, depth, check, counter, encoder } = place;
   assertRestorable(check.acceptsContainer(container, depth));
   // Finding that an object is large has listed its keys, which may take as long as a full piece.
-  yield encodedNow([OPEN, kindOf(container), key], kindOf(container) === 0 ? 1 : 0);
+  yield encoder.now([OPEN, kindOf(container), key], kindOf(container) === 0 ? 1 : 0);
   let content = new PieceContent(container);
   let left = PIECE_VALUES;
   for (const [at, item] of itemsOf(container, place)) {
@@ -186,20 +211,20 @@ function* piecesOfContainer(
     const afterKey = counter.budgetAfter(at, left);
     const after = counter.budgetAfter(item, afterKey > left - SMALL_KEY_VALUES ? left - 1 : afterKey);
     if (after <= 0 && isMutable(item) && counter.isLarge(item)) {
-      if (left < PIECE_VALUES) yield content.capture();
+      if (left < PIECE_VALUES) yield content.capture(encoder);
       yield* piecesOf(item, { ...place, key: at, depth: depth + 1 });
     } else {
       assertRestorable(check.accepts(item, depth + 1));
       content.add(at, item);
       left = after;
       if (left > 0) continue;
-      yield content.capture();
+      yield content.capture(encoder);
     }
     content = new PieceContent(container);
     left = PIECE_VALUES;
   }
-  if (left < PIECE_VALUES) yield content.capture();
-  yield encodedNow([CLOSE], 0);
+  if (left < PIECE_VALUES) yield content.capture(encoder);
+  yield encoder.now([CLOSE], 0);
 }
 
 function assertRestorable(isRestorable: boolean): void {

@@ -73,6 +73,26 @@ describe('a large state', () => {
     expect(() => [...capturePieces([Buffer.from(array.buffer)])]).toThrow('does not survive encoding');
   });
 
+  it('is rejected if one of its many records occurs twice', () => {
+    const records = Array.from({ length: 30_000 }, (_, id) => ({ id }));
+    for (const at of [0, 20_000])
+      expect(() => [...capturePieces([...records, records[at]])]).toThrow('does not survive encoding');
+  });
+
+  it('allocates one buffer for most pieces, because each allocation can take long beside a large heap', () => {
+    const records = Array.from({ length: 200_000 }, (_, id) => ({ id, name: `customer ${id}` }));
+    let allocations = 0;
+    const construct: ProxyHandler<Uint8ArrayConstructor>['construct'] = (type, given) => {
+      if (typeof given[0] === 'number') allocations++;
+      return Reflect.construct(type, given);
+    };
+    vi.stubGlobal('Uint8Array', new Proxy(Uint8Array, { construct }));
+    const pieces = [...capturePieces(records)];
+    vi.unstubAllGlobals();
+    expect(pieces.length).toBeGreaterThan(30);
+    expect(allocations).toBeLessThan(1.5 * pieces.length);
+  });
+
   it('has as many pieces if its strings are the keys of a Map as if they are its values', () => {
     const texts = Array.from({ length: 2_000 }, (_, index) => `${index}`.padEnd(4_000));
     const piecesOf = (state: object): number => [...capturePieces(state)].length;

@@ -133,6 +133,15 @@ describe('the replicated map', () => {
     expect(entries.every((entry) => entry.value === 'a'.repeat(100))).toBe(true);
   });
 
+  it('names the expected fields if a command or a query has none of them', () => {
+    const map = keyValue().create();
+    expect(() => map.apply({ type: 'put', key: 'a' } as never, contextAt(1))).toThrow(
+      'put, delete or compareAndSet',
+    );
+    for (const query of [{ key: 'a' }, { get: 1 }, 'a', null])
+      expect(() => map.query(query as never, { index: 0 as never })).toThrow('{ get: key } or { from: key }');
+  });
+
   it('answers ranges, versions and limits, and refuses invalid keys and values', () => {
     const map = keyValue().create();
     for (const [at, name] of ['b', 'a', 'd', 'c'].entries())

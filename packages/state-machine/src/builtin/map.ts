@@ -114,6 +114,8 @@ function applyTo<Value>(
 function keyOf<Value>(command: MapCommand<Value>): string {
   const key: unknown =
     'put' in command ? command.put : 'delete' in command ? command.delete : command.compareAndSet;
+  if (key === undefined)
+    throw new CommandRejectedError('bad-key', 'a command must name its key in put, delete or compareAndSet');
   if (typeof key !== 'string' || key.length > KEY_LENGTH_MAX) {
     throw new CommandRejectedError(
       'bad-key',
@@ -151,6 +153,7 @@ function canonical(value: unknown): Uint8Array {
 }
 
 function answerFrom<Value>(state: MapState, query: MapQuery): MapAnswer<Value> {
+  requireQuery(query);
   if ('get' in query) {
     if (!query.get.isWellFormed())
       throw new InvalidArgumentError(
@@ -162,6 +165,16 @@ function answerFrom<Value>(state: MapState, query: MapQuery): MapAnswer<Value> {
     return { entries: record === undefined ? [] : [entryOf<Value>(query.get, record)], more: false };
   }
   return rangeFrom<Value>(state, query);
+}
+
+function requireQuery(query: MapQuery): void {
+  const isObject = typeof query === 'object' && query !== null;
+  if (!isObject || typeof ('get' in query ? query.get : query.from) !== 'string')
+    throw new InvalidArgumentError(
+      'query',
+      'must be { get: key } or { from: key }, with a string as the key',
+      query,
+    );
 }
 
 function rangeFrom<Value>(

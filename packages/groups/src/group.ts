@@ -116,6 +116,7 @@ export interface GroupStats {
   /** Number of times that the group was recovered from a surviving log. */
   readonly epoch: number;
   readonly leader: PeerId | undefined;
+  /** Term of Raft. It does not count elections: the first one after a restart skips many terms, so that an old copy of a log reuses none. */
   readonly term: Term;
   readonly bonds: number;
   readonly voters: readonly MemberId[];

@@ -295,8 +295,8 @@ catalogs:
       specifier: 1.7.0
       version: 1.7.0
     hono:
-      specifier: 5.0.9
-      version: 5.0.9
+      specifier: 5.0.10
+      version: 5.0.10
     ioredis:
       specifier: 6.2.0
       version: 6.2.0
@@ -325,8 +325,8 @@ catalogs:
       specifier: 1.66.1
       version: 1.66.1
     preact:
-      specifier: 11.3.0
-      version: 11.3.0
+      specifier: 11.3.1
+      version: 11.3.1
     publint:
       specifier: 0.3.25
       version: 0.3.25
@@ -548,7 +548,7 @@ importers:
         version: 1.66.1
       preact:
         specifier: 'catalog:'
-        version: 11.3.0
+        version: 11.3.1
       uplot:
         specifier: 'catalog:'
         version: 1.6.32
@@ -576,10 +576,10 @@ importers:
     dependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       hono:
         specifier: 'catalog:'
-        version: 5.0.9
+        version: 5.0.10
       mosaik:
         specifier: workspace:*
         version: link:../../packages/mosaik
@@ -2713,8 +2713,8 @@ packages:
   hashlru@2.3.0:
     resolution: {integrity: sha512-0cMsjjIC8I+D3M44pOQdsy0OHXGLVz6Z0beRuufhKa0KfaD2wGwAev6jILzXsd3/vpnNQJmWyZtIILqM1N+n5A==}
 
-  hono@5.0.9:
-    resolution: {integrity: sha512-J7sonTp50wpQTaiq7zAhKtBbkGMEdZ6/krYQVXItTSCd/DOg9sV9XbLakgJU7PBYatNLeiRpmtrKUzHs0PUejg==}
+  hono@5.0.10:
+    resolution: {integrity: sha512-OH31GpzzgCwmOhDeKvGfl32/CSjhB9KfvDuBvw3uruuLIWWwPjlTCiiflUaKzp2ejLBwGfv5uyRE/ZtJSMVfRw==}
     engines: {node: '>=22.12.0'}
 
   import-in-the-middle@3.7.2:
@@ -3032,8 +3032,8 @@ packages:
     resolution: {integrity: sha512-xtTdWMq3idgw8JrA8BxOhKgOaF+KNN+1AU8lllOL9IitCaFOmlvTNB1UEqiFQVIUU9jZy6M5A75YDrA3HpOIyg==}
     engines: {node: ^10 || ^12 || >=14}
 
-  preact@11.3.0:
-    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+  preact@11.3.1:
+    resolution: {integrity: sha512-LYBONQanuHO4xFk76Si0SwcLI4myGBcRo9pO/DVT3j9OBUQw/JfYgR5rLoAIQYF+oREtJtKHFMiGCPQid9mZFg==}
     peerDependencies:
       preact-render-to-string: '>=6.7.0'
     peerDependenciesMeta:
@@ -3456,9 +3456,9 @@ snapshots:
       protobufjs: 7.6.6
       yargs: 17.7.3
 
-  '@hono/node-server@2.2.0(hono@5.0.9)':
+  '@hono/node-server@2.2.0(hono@5.0.10)':
     dependencies:
-      hono: 5.0.9
+      hono: 5.0.10
 
   '@ioredis/commands@2.4.0': {}
 
@@ -4627,7 +4627,7 @@ snapshots:
 
   hashlru@2.3.0: {}
 
-  hono@5.0.9: {}
+  hono@5.0.10: {}
 
   import-in-the-middle@3.7.2:
     dependencies:
@@ -5024,7 +5024,7 @@ snapshots:
       picocolors: 1.1.1
       source-map-js: 1.3.0
 
-  preact@11.3.0: {}
+  preact@11.3.1: {}
 
   progress-events@1.1.0: {}
 

@@ -45,7 +45,7 @@ catalog:
   fast-check: 5.0.1
   fossil-delta: 2.0.0
   get-east-asian-width: 1.7.0
-  hono: 5.0.9
+  hono: 5.0.10
   ioredis: 6.2.0
   it-length-prefixed: 11.0.1
   jose: 6.3.3
@@ -55,7 +55,7 @@ catalog:
   multicast-dns: 7.2.5
   oxc-parser: 0.166.0
   playwright-core: 1.66.1
-  preact: 11.3.0
+  preact: 11.3.1
   publint: 0.3.25
   rolldown: 1.6.0
   sift: 17.1.4

@@ -133,11 +133,8 @@ describe('the replicated map', () => {
     expect(entries.every((entry) => entry.value === 'a'.repeat(100))).toBe(true);
   });
 
-  it('names the expected fields if a command or a query has none of them', () => {
+  it('names the expected fields if a query has none of them', () => {
     const map = keyValue().create();
-    expect(() => map.apply({ type: 'put', key: 'a' } as never, contextAt(1))).toThrow(
-      'put, delete or compareAndSet',
-    );
     for (const query of [{ key: 'a' }, { get: 1 }, 'a', null])
       expect(() => map.query(query as never, { index: 0 as never })).toThrow('{ get: key } or { from: key }');
   });

@@ -111,11 +111,10 @@ function applyTo<Value>(
   return new EncodedMapResult(!('delete' in command) || before !== undefined, before);
 }
 
+/** Sessions store the messages of rejections. With another message, members of different releases would have different states. */
 function keyOf<Value>(command: MapCommand<Value>): string {
   const key: unknown =
     'put' in command ? command.put : 'delete' in command ? command.delete : command.compareAndSet;
-  if (key === undefined)
-    throw new CommandRejectedError('bad-key', 'a command must name its key in put, delete or compareAndSet');
   if (typeof key !== 'string' || key.length > KEY_LENGTH_MAX) {
     throw new CommandRejectedError(
       'bad-key',

@@ -105,33 +105,33 @@ class PieceEncoder {
   #memory: Uint8Array = new Uint8Array(0);
 
   now(piece: StatePiece, effort: number): CapturedPiece {
-    return { chunks: this.#chunksOf(piece), effort };
+    return { chunks: [...this.later(() => piece)], effort };
   }
 
-  *later(piece: () => StatePiece): Generator<Uint8Array, void, void> {
-    yield* this.#chunksOf(piece());
-  }
-
-  #chunksOf(piece: StatePiece): Uint8Array[] {
+  *later(create: () => StatePiece): Generator<Uint8Array, void, void> {
+    const piece = create();
     const end = encodeInto(piece, this.#memory, 0);
-    if (end !== undefined) return chunksOf(this.#memory.subarray(0, end));
+    if (end !== undefined) {
+      // Another piece may use the memory before all chunks are read.
+      yield* [...chunksOf(this.#memory.subarray(0, end))];
+      return;
+    }
     const encoded = encode(piece);
-    const chunks = chunksOf(encoded);
     if (encoded.length <= REUSED_BYTES_MAX) this.#memory = new Uint8Array(2 * encoded.length);
+    yield* chunksOf(encoded);
     if (encoded.length >= FREED_BYTES_MIN) freeMemory(encoded);
-    return chunks;
   }
 }
 
 /** Copies the CBOR of a piece into its chunks. */
-function chunksOf(encoded: Uint8Array): Uint8Array[] {
+function* chunksOf(encoded: Uint8Array): Generator<Uint8Array, void, void> {
   const parts = [...split(encoded)];
-  return parts.map((part, index) => {
+  for (const [index, part] of parts.entries()) {
     const chunk = new Uint8Array(1 + part.length);
     chunk[0] = index < parts.length - 1 ? PIECE_CONTINUES : PIECE_ENDS;
     chunk.set(part, 1);
-    return chunk;
-  });
+    yield chunk;
+  }
 }
 
 /** The items of a container for the next piece. */

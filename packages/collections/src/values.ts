@@ -30,6 +30,8 @@ export interface Values<Value> {
    * @throws {ValueRefusedError} when the schema of this node rejects the value.
    */
   decode(bytes: Uint8Array): Value;
+  /** Decodes a small value without calling code of the program. Returns undefined for other values, and instead of throwing. */
+  decodeIfCheap?(bytes: Uint8Array): Value | undefined;
   /** Decodes a copy of an entry's value. Throws like `decode`. */
   read(entry: EncodedEntry): Value;
   /** Returns values that keep one version of the stored data, by default the current one. Only with a migration. */
@@ -123,6 +125,7 @@ export function valuesOf<Value>({
     sameAs: own === undefined ? sameValueAs : (wanted) => sameDecodedAs(wanted, codec),
     mayConvert: schema !== undefined,
     decode: decodeStored,
+    ...(isCbor && schema === undefined ? { decodeIfCheap: decodeIfCheap<Value> } : {}),
     read(entry) {
       try {
         return read(entry);
@@ -132,6 +135,22 @@ export function valuesOf<Value>({
       }
     },
   };
+}
+
+/** Maximum size of a value that is decoded about as fast as a lazy field is created. Strings may be longer, because they are only copied. */
+const CHEAP_BYTES = 32;
+const CHEAP_TEXT_BYTES = 1_024;
+/** Major type of strings in CBOR (RFC 8949 §3.1). */
+const TEXT = 3;
+
+function decodeIfCheap<Value>(bytes: Uint8Array): Value | undefined {
+  if (bytes.length > ((bytes[0] as number) >> 5 === TEXT ? CHEAP_TEXT_BYTES : CHEAP_BYTES)) return undefined;
+  try {
+    return cbor.decode(bytes) as Value;
+  } catch {
+    // A node with another codec has written the value.
+    return undefined;
+  }
 }
 
 /** Like {@link sameValueAs}, for another codec than CBOR. */

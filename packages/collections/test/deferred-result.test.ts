@@ -14,25 +14,51 @@ function resultWith(results: readonly OperationResult[]): CommandResult {
 }
 
 it.for([
+  { version: 1, size: undefined },
+  { version: 1, size: 0 },
+  { version: 2, size: 24 },
   { version: 1, size: 65_535 },
   { version: 1, size: 65_536 },
   { version: 3, size: 40_000 },
 ])('a deferred result of version $version with $size bytes equals an encoded one', ({ version, size }) => {
   const machine = machineOf(version);
-  const before = new Uint8Array(size).fill(7);
-  const encoded = machine.codecs.result.encode(resultWith([{ before }]));
-  const deferred = machine.deferResult?.(resultWith([{ before }]));
-  expect(deferred?.byteLength).toBe(encoded.length);
-  expect(Buffer.compare(deferred?.encode() as Uint8Array, encoded)).toBe(0);
-  expect(deferred?.value()).toStrictEqual(machine.codecs.result.decode(encoded));
-  expect(deferred?.value().results[0]?.before).toBe(before);
+  const before = size === undefined ? undefined : new Uint8Array(size).fill(7);
+  for (const [at, lineage] of [
+    [7, 'first'],
+    [300, 'first'],
+    [2 ** 40, 'é'.repeat(20)],
+  ] as const) {
+    const result = { at, lineage, results: [{ before }] };
+    const encoded = machine.codecs.result.encode(result);
+    const deferred = machine.deferResult?.(result);
+    expect(deferred?.byteLength).toBe(encoded.length);
+    expect(Buffer.compare(deferred?.encode() as Uint8Array, encoded)).toBe(0);
+    expect(deferred?.value()).toStrictEqual(machine.codecs.result.decode(encoded));
+  }
 });
 
+function keptValueOf(before: Uint8Array): Uint8Array | undefined {
+  return machineOf(1)
+    .deferResult?.(resultWith([{ before }]))
+    ?.value().results[0]?.before;
+}
+
+it('a deferred result does not copy a large value that has its own page', () =>
+  expect(keptValueOf(LARGE)).toBe(LARGE));
+
+it.for([100, 1_000, 40_000])(
+  'a deferred result with %i bytes of a shared page does not keep the page in memory',
+  (size) => {
+    const page = new Uint8Array(131_072);
+    expect(keptValueOf(page.subarray(0, size))?.buffer.byteLength).toBeLessThan(page.length);
+  },
+);
+
 it.for<{ what: string; results: OperationResult[] }>([
-  { what: 'a small value', results: [{ before: SMALL }] },
-  { what: 'a value in a shared page', results: [{ before: new Uint8Array(131_072).subarray(0, 40_000) }] },
+  { what: 'no operation', results: [] },
+  { what: 'no field', results: [{}] },
   { what: 'values of further operations', results: [{ before: LARGE }, { before: SMALL }] },
   { what: 'evicted entries', results: [{ before: LARGE, taken: [['key', 1, SMALL]] }] },
-])('a result with $what is encoded at once, so that it keeps no other values in memory', ({ results }) => {
+])('a result with $what is encoded at once', ({ results }) => {
   expect(machineOf(1).deferResult?.(resultWith(results))).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { type AllOptions, InvalidArgumentError, requireSwitches, type WaitOptions } from '@mosaik/primitives';
-import type { WriteCondition, Writer } from '../definition.ts';
+import type { WriteCondition, Writer, Written } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
@@ -77,30 +77,42 @@ export function mapWrites<Key extends CollectionKey, Value>(
     value === undefined ? { type: 'delete', key } : { type: 'put', key, value: values.encode(value) };
   const count = async (operation: StoreOperation, options?: WaitOptions): Promise<ChangedCount> =>
     changedCount(await writer.run([operation], options));
+  const putWritten = (written: Written): EntryWritten<Value> =>
+    entryWritten(written.failed === undefined, written, values);
+  function setEntry(given: Key, value: Value, options: SetEntryOptions): Promise<EntryWritten<Value>> {
+    if (value === undefined)
+      throw new InvalidArgumentError('value', 'must be defined', value, {
+        remedy: `Use ${isCell ? 'clear' : 'delete'} to remove the value`,
+      });
+    const key = keys(given);
+    if (options === NO_OPTIONS) {
+      if (writer.put !== undefined) return Promise.resolve(putWritten(writer.put(key, values.encode(value))));
+      return writer.run([put(key, value)]).then(putWritten);
+    }
+    const ifVersion = ifVersionOf(key, options, SET_OPTIONS);
+    const { signal, ifAbsent } = options;
+    requireSwitches({ ifAbsent });
+    const operation = {
+      type: 'put',
+      key,
+      value: values.encode(value),
+      ...leaseOf(writer, key, options),
+    } as const;
+    return writer
+      .run([operation], { signal }, [...ifVersion, ...(ifAbsent ? [{ key }] : [])])
+      .then((written) => {
+        if (ifVersion.length > 0 && written.failed === 0) requireNoConflict(written);
+        return putWritten(written);
+      });
+  }
   return {
-    async set(given, value, options = NO_OPTIONS) {
-      if (value === undefined)
-        throw new InvalidArgumentError('value', 'must be defined', value, {
-          remedy: `Use ${isCell ? 'clear' : 'delete'} to remove the value`,
-        });
-      const key = keys(given);
-      if (options === NO_OPTIONS && writer.put !== undefined)
-        return entryWritten(true, writer.put(key, values.encode(value)), values);
-      const ifVersion = ifVersionOf(key, options, SET_OPTIONS);
-      const { signal, ifAbsent } = options;
-      requireSwitches({ ifAbsent });
-      const operation = {
-        type: 'put',
-        key,
-        value: values.encode(value),
-        ...leaseOf(writer, key, options),
-      } as const;
-      const written = await writer.run([operation], { signal }, [
-        ...ifVersion,
-        ...(ifAbsent ? [{ key }] : []),
-      ]);
-      if (ifVersion.length > 0 && written.failed === 0) requireNoConflict(written);
-      return entryWritten(written.failed === undefined, written, values);
+    set(given, value, options = NO_OPTIONS) {
+      // A suspended `async` function would take more memory than the write.
+      try {
+        return setEntry(given, value, options);
+      } catch (thrown) {
+        return Promise.reject(thrown);
+      }
     },
     async delete(given, options = {}) {
       const key = keys(given);

@@ -91,9 +91,16 @@ export function entryWritten<Value>(
 ): EntryWritten<Value> {
   const before = results[0] === undefined ? found : results[0].before;
   // A lazy field takes as long to create as the rest of a write in a transaction.
-  if (before === undefined) return { version, done, before };
+  if (before === undefined) return youngCopy<Value>({ version, done, before });
+  const cheap = values.decodeIfCheap?.(before);
+  if (cheap !== undefined) return youngCopy({ version, done, before: cheap });
   const stored = fixedValues(values, dataVersion);
   return withLazyField({ version, done }, 'before', () => stored.decode(before));
+}
+
+/** After a burst of writes, V8 would create the literal in its old generation. The bundler removes a copy that is made in the same function. */
+function youngCopy<Value>(result: EntryWritten<Value>): EntryWritten<Value> {
+  return { ...result };
 }
 
 /** @throws {CommandRejectedError} with the reason `conflict` when an expected version is no longer the newest. */

@@ -18,9 +18,14 @@ export async function rejectLater<Result>(runtime: Runtime, run: () => Promise<R
   try {
     return await run();
   } catch (thrown) {
-    if (thrown instanceof ClosedError || thrown instanceof GroupClosedError) await endLater(runtime);
-    throw thrown;
+    return await throwLater(runtime, thrown);
   }
+}
+
+/** Rejects with an error, and waits before that if the error means that the collection or its node is closed. */
+export async function throwLater(runtime: Runtime, thrown: unknown): Promise<never> {
+  if (thrown instanceof ClosedError || thrown instanceof GroupClosedError) await endLater(runtime);
+  throw thrown;
 }
 
 /** Returns the writes of a handle, whose errors let other events run. */

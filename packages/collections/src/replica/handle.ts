@@ -15,15 +15,18 @@ import { createStore } from '../state/create-store.ts';
 import { type GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
-import { positionIn, positionOf, versionOf } from '../version.ts';
+import { positionIn, positionOf } from '../version.ts';
 import { batchesPerRoundTrip } from './batches.ts';
 import { userChanges } from './changes/user-changes.ts';
 import { areCurrent } from './check-reads.ts';
-import { rejectLater, withPacedErrors } from './end-later.ts';
+import { throwLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues } from './new-values.ts';
-import type { CollectionsReplica, UnsentCommand } from './replica.ts';
+import type { CollectionsReplica } from './replica.ts';
 import { metricLabelOf } from './size-metrics.ts';
+import { isEmpty, nothingWritten, type UnsentCommand, WriteRequest, WrittenCommand } from './writes.ts';
+
+const NO_OPTIONS: WaitOptions = {};
 
 /** Options for creating a handle. */
 export interface CollectionHandleOptions {
@@ -283,10 +286,17 @@ class LiveSource implements Writer {
 
   run(
     operations: readonly (LeaseOperation | StoreOperation)[],
-    options?: WaitOptions,
-    conditions?: readonly WriteCondition[],
+    options: WaitOptions = NO_OPTIONS,
+    conditions: readonly WriteCondition[] = [],
   ): Promise<Written> {
-    return rejectLater(this.runtime, () => this.#run(operations, options, conditions));
+    try {
+      if (options !== NO_OPTIONS) requireWaitOptions(options);
+      this.requireOpen();
+      if (operations.every(isEmpty)) return Promise.resolve(nothingWritten(this.#replica.state));
+      return this.#run(new WriteRequest(this.#name, operations, conditions), options);
+    } catch (thrown) {
+      return throwLater(this.runtime, thrown);
+    }
   }
 
   retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T> {
@@ -294,40 +304,28 @@ class LiveSource implements Writer {
     return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, [options?.signal, this.#closed]);
   }
 
-  async #run(
-    operations: readonly (LeaseOperation | StoreOperation)[],
-    options: WaitOptions = {},
-    conditions: readonly WriteCondition[] = [],
-  ): Promise<Written> {
-    requireWaitOptions(options);
-    this.requireOpen();
-    if (operations.every(isEmpty)) {
-      const version = versionOf(this.#replica.state);
-      return { version, failed: undefined, found: undefined, results: [{ changed: 0 }] };
-    }
-    const name = this.#name;
-    let command: UnsentCommand = {
-      if: conditions.map((condition) => ({ in: name, ...condition })),
-      do: operations.map((operation) => ({ in: name, ...operation })),
-    };
-    if (this.#waiting > 0 || !this.#exists() || this.#mustMigrate(command)) {
-      requireRoom(
-        { length: this.#waiting, waitingBytes: 0 },
-        [command],
-        this.#commandLimits.maxPendingCommands,
-      );
-      // The positions in the conditions belong to this lineage, which may be replaced during the wait.
-      if (conditions.some(({ at }) => at !== undefined)) command = { ...command, lineage: this.lineage };
-      try {
-        await this.#ready(command, options, this.#waiting++ > 0);
-      } finally {
-        // No `await` may follow before the command is sent. Otherwise a new write could overtake it.
-        this.#waiting--;
+  async #run(unsent: UnsentCommand, options: WaitOptions): Promise<Written> {
+    let command = unsent;
+    try {
+      if (this.#waiting > 0 || !this.#exists() || this.#mustMigrate(command)) {
+        requireRoom(
+          { length: this.#waiting, waitingBytes: 0 },
+          [command],
+          this.#commandLimits.maxPendingCommands,
+        );
+        // The positions in the conditions belong to this lineage, which may be replaced during the wait.
+        if (command.if.some(({ at }) => at !== undefined)) command = { ...command, lineage: this.lineage };
+        try {
+          await this.#ready(command, options, this.#waiting++ > 0);
+        } finally {
+          // No `await` may follow before the command is sent. Otherwise a new write could overtake it.
+          this.#waiting--;
+        }
       }
+      return new WrittenCommand(await this.#replica.execute(this.#marked(command), options));
+    } catch (thrown) {
+      return await throwLater(this.runtime, thrown);
     }
-    const result = await this.#replica.execute(this.#marked(command), options);
-    const { failed, found, results, dataVersion = 1 } = result;
-    return { version: versionOf(result), failed, found, results, dataVersion };
   }
 
   /** Keeps converted values out of another log with an earlier version, see `hasNewValues`. Deletions before a migration need no mark. */
@@ -391,11 +389,4 @@ class OpenSource extends LiveSource {
     this.requireOpen();
     return super.store;
   }
-}
-
-/** Whether an operation on several entries has an empty list of entries. */
-function isEmpty(operation: LeaseOperation | StoreOperation): boolean {
-  if ('entries' in operation) return operation.entries.length === 0;
-  if ('keys' in operation) return operation.keys.length === 0;
-  return 'values' in operation && operation.values.length === 0;
 }

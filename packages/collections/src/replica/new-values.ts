@@ -5,7 +5,7 @@ import type { Convert } from '../state/conversion.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import type { Row } from '../state/store.ts';
-import type { UnsentCommand } from './replica.ts';
+import type { UnsentCommand } from './writes.ts';
 
 /** The stored state, and its conversion to `dataVersion`. */
 interface PendingMigration {

@@ -34,17 +34,11 @@ import { type StateListener, StateListeners } from './state-listeners.ts';
 import { TransactionGuard } from './transaction-guard.ts';
 import { writeAgain } from './write-again.ts';
 import { WriteRepetition } from './write-repetition.ts';
+import { commandOf, type UnsentCommand } from './writes.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
-/** A command without its sender, which the replica adds. It also adds the current lineage, if the command needs one and has none. */
-export type UnsentCommand = Omit<Command, 'by'>;
-
 type ConditionScope = { readonly in?: string; readonly ended?: (() => Error | undefined) | undefined };
-
-function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): boolean {
-  return conditions.some(({ at }) => at !== undefined) || operations.some(({ type }) => type === 'endLease');
-}
 
 const LINEAGE_BYTES = 4;
 const EMPTY = new GroupState();
@@ -232,18 +226,15 @@ export class CollectionsReplica {
   }
 
   /** Runs a command, and waits until reads show it. */
-  async execute(request: UnsentCommand, options: WaitOptions = {}): Promise<CommandResult> {
-    const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
+  async execute(request: UnsentCommand, { signal }: WaitOptions = {}): Promise<CommandResult> {
     const owner = this.handles.sending(request);
     this.tied.sending(request.do);
     this.#writes.begin();
     let result: CommandResult | undefined;
     try {
-      const command = { by: this.by, ...lineage, ...request };
-      ({ result } = await this.group.execute(command, {
-        signal: options.signal,
-        isUrgent: isRenewal(request),
-      }));
+      const command = commandOf(request, this.by, this.state.lineage);
+      const isUrgent = isRenewal(request);
+      ({ result } = await this.group.execute(command, signal || isUrgent ? { signal, isUrgent } : undefined));
       if (this.#shown !== this.#newest) await this.#untilNewest({});
       if (owner !== undefined) owner.unconfirmed--;
       return result;

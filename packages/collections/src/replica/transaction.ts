@@ -8,8 +8,8 @@ import { positionOf, type Version, versionOf } from '../version.ts';
 import { areCurrent, limitReads } from './check-reads.ts';
 import type { ConflictTurn } from './conflicts.ts';
 import { type CollectionHandleOptions, closedError } from './handle.ts';
-import type { UnsentCommand } from './replica.ts';
 import { TransactionAttempt } from './transaction-attempt.ts';
+import type { UnsentCommand } from './writes.ts';
 
 /** The transactions of a space. */
 export class Transactions {

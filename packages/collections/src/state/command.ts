@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { type JobRules, jobRules } from './jobs/job.ts';
 import { type JobOperation, jobSchemaOf } from './jobs/operations.ts';
 import { type LeaseTerms, leaseTerms } from './lease.ts';
+import { decodePlainPut } from './plain-put.ts';
 import { type CollectionKey, isCollectionKey, isSortKey, type SortKey } from './sort-key.ts';
 
 /*
@@ -273,10 +274,13 @@ function isEntry(entry: unknown): boolean {
 const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER } as const;
 
 const withViews = cborCodec<Command>({ ...UNLIMITED, schema: command, copyBytes: false });
+const general = withViews.inPlace as InPlaceCodec<Command>;
 
 /** Byte arrays of a decoded command are views of the log. The state copies the bytes that it stores, so the group need not copy the command. */
 export const commandCodec: Codec<Command> = withInPlace(withViews, {
-  ...(withViews.inPlace as InPlaceCodec<Command>),
+  encodeInto: general.encodeInto,
+  decodeWithin: (bytes, start, end) =>
+    decodePlainPut(bytes, start, end) ?? general.decodeWithin(bytes, start, end),
   hasViews: false,
 });
 

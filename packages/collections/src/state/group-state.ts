@@ -1,6 +1,6 @@
 import { CommandRejectedError } from '@mosaik/groups';
 import { runAtOnce, type Sliced } from '@mosaik/primitives';
-import type { Removal, StateChange } from './change.ts';
+import { Change, type Removal, type StateChange } from './change.ts';
 import {
   type CollectionKind,
   type Command,
@@ -21,6 +21,7 @@ import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
 import { sliceRules } from './slice-rules.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
+import { TableStore } from './table-store.ts';
 import { earliestToken } from './token.ts';
 import { replaceLeases } from './written-leases.ts';
 
@@ -173,14 +174,51 @@ export class GroupState {
    * @throws {CommandRejectedError} when an operation is rejected. The state is then unchanged.
    */
   apply(command: Command, at: number, onChange?: OnChange, now = 0): CommandResult {
-    return runAtOnce(this.applyInSlices(command, at, onChange, now));
+    return (
+      this.#applyPlainPut(command, at, onChange, now) ??
+      runAtOnce(this.applyInSlices(command, at, onChange, now))
+    );
+  }
+
+  /** Applies the most common command without generators, which would take longer than the write. Returns undefined for other commands. */
+  #applyPlainPut(
+    command: Command,
+    at: number,
+    onChange: OnChange | undefined,
+    now: number,
+  ): CommandResult | undefined {
+    const put = command.do.length === 1 && command.if.length === 0 ? command.do[0] : undefined;
+    if (put?.type !== 'put' || 'lease' in put || this.leases.size > 0) return undefined;
+    const collection = this.collections.get(put.in);
+    if (!(collection?.store instanceof TableStore)) return undefined;
+    this.#begin(at, now);
+    this.touched?.add(put.in);
+    this.#advanceTokens();
+    const by = this.#writerOf(command);
+    const { before, after } = collection.store.table.put(
+      put.key,
+      { value: put.value, at, by },
+      collection.limits,
+    );
+    collection.changedAt = at;
+    collection.changedBy = by;
+    onChange?.(new Change(this, put.in, { key: put.key, before, after }));
+    return { at, lineage: this.lineage, results: [{ before: before?.value }] };
+  }
+
+  #begin(at: number, now: number): void {
+    this.#before = this.at;
+    this.at = at;
+    this.#now = now;
+  }
+
+  #advanceTokens(): void {
+    this.tokenOffset = Math.max(this.tokenOffset, earliestToken(this.#now) - this.at);
   }
 
   /** Like {@link GroupState.apply}. Between the slices, the state contains a part of the command, and must not be used. */
   *applyInSlices(command: Command, at: number, onChange?: OnChange, now = 0): Sliced<CommandResult> {
-    this.#before = this.at;
-    this.at = at;
-    this.#now = now;
+    this.#begin(at, now);
     const failed = command.if.findIndex((condition) => !this.#holds(condition, command));
     if (failed >= 0) {
       const { in: name, key } = command.if[failed] as CommandCondition;
@@ -269,7 +307,7 @@ export class GroupState {
     const hasLeases = 'lease' in operation || this.leases.size > 0;
     const needsChanges = command.isObserved || hasLeases;
     let hasChanged = false;
-    this.tokenOffset = Math.max(this.tokenOffset, earliestToken(this.#now) - at);
+    this.#advanceTokens();
     const context: OperationContext = {
       at,
       by,
@@ -277,21 +315,9 @@ export class GroupState {
       now: this.#now,
       token: at + this.tokenOffset,
       endsSlice: this.#endsSlice,
-      changed: ({ key, index, before, after }) => {
+      changed: (change) => {
         hasChanged = true;
-        if (!needsChanges) return;
-        const { lineage, dataVersion } = this;
-        changes.push({
-          in: name,
-          lineage,
-          at,
-          dataVersion,
-          key: copyKey(key),
-          index,
-          before,
-          after,
-          leaseEnded,
-        });
+        if (needsChanges) changes.push(new Change(this, name, change, leaseEnded));
       },
       removed: (count, entries, has) => {
         if (count === 0) return;
@@ -305,7 +331,10 @@ export class GroupState {
       operation.type === 'clear' && collection.kind !== 'queue'
         ? this.#clear(name, collection, context)
         : yield* collection.store.apply(isEnd ? { type: 'delete', key: operation.key } : operation, context);
-    if (hasChanged) Object.assign(collection, { changedAt: at, changedBy: by });
+    if (hasChanged) {
+      collection.changedAt = at;
+      collection.changedBy = by;
+    }
     if (hasLeases)
       yield* replaceLeases(this, operation, { collection, changes: changes.slice(first), context });
     return result;

@@ -9,7 +9,7 @@ import { type Codec, cborCodec, runAtOnce, type Sliced } from '@mosaik/primitive
 import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import { type Conversions, hasValues } from './conversion.ts';
-import { deferResult } from './deferred-result.ts';
+import { resultDeferrer } from './deferred-result.ts';
 import { GroupState, type OnChange } from './group-state.ts';
 import { applyToDraft, isLarge } from './large-commands.ts';
 import { captureState, restoreState } from './snapshot.ts';
@@ -127,7 +127,7 @@ export function collectionsMachine(options: MachineOptions): CollectionsMachine 
     signature: `mosaik.collections.${kind}/${kind === 'queue' || kind === 'space' ? 7 : 4}`,
     leadership: isObserver ? 'observer' : 'normal',
     codecs,
-    deferResult: (result) => deferResult(result, codecs.result),
+    deferResult: resultDeferrer(version),
     create(use) {
       const instance = new CollectionsInstance(version);
       if (use !== 'temporary') onCreated(instance);

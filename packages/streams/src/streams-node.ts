@@ -60,6 +60,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #backlog = { bytes: 0 };
+  readonly #knownProducers = { count: 0, hasAlerted: false };
   readonly #evaluations: TurnBudget;
   /** A program may close thousands of producers at once. */
   readonly #closes: TurnBudget;
@@ -142,6 +143,7 @@ export class StreamsNode extends Closable implements Streams {
           discovery,
           evaluations: this.#evaluations,
           budget: this.#reads,
+          knownProducers: this.#knownProducers,
           metrics: consumerMetrics(transport.metrics, definition.name),
           open: (peer, wait) => this.#links.open(peer, wait),
           introductions: this.#introductions,

@@ -1,7 +1,6 @@
 import { type Discovery, explainIsolation, type PeerInfo, type TicketCheck } from '@mosaik/discovery';
 import {
   ClosedError,
-  createLog,
   createWatch,
   type PeerId,
   rejectPaced,
@@ -22,7 +21,6 @@ import { StreamCode } from '../codes.ts';
 import { peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { StreamDefinition } from '../definition.ts';
-import { forgetOldest } from '../forget-oldest.ts';
 import type { ConsumerMetrics } from '../metrics.ts';
 import { Reader } from '../reading/reader.ts';
 import { safeCall } from '../safe-callback.ts';
@@ -31,7 +29,7 @@ import type { Why } from '../why.ts';
 import type { Consumer, ConsumerStats, Gap } from './consumer.ts';
 import { ConsumerInbox, type DatumOrigin, ProducerInbox } from './inbox.ts';
 import type { Introductions } from './introductions.ts';
-import { Position } from './position.ts';
+import { KnownProducers, type KnownTotal } from './known-producers.ts';
 import { Selection } from './selection.ts';
 import type { ConsumerSettings } from './settings.ts';
 import { Subscription } from './subscription.ts';
@@ -45,6 +43,7 @@ interface ConsumerNodeOptions<Out> {
   /** Shared by all consumers of the node. It may have thousands, which a change of the catalog concerns, or which close together. */
   readonly evaluations: TurnBudget;
   readonly budget: TimeSlices;
+  readonly knownProducers: KnownTotal;
   readonly metrics: ConsumerMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
@@ -54,18 +53,6 @@ interface ConsumerNodeOptions<Out> {
   readonly isNodeClosing: () => boolean;
 }
 
-/** State of a producer that outlives its subscription. */
-interface KnownProducer {
-  readonly source: ProducerInbox;
-  readonly position: Position;
-  failedAtMs: number | undefined;
-}
-
-/** Maximum number of producers to remember. A gap is only detected for a remembered producer. */
-const KNOWN_MAX = 8_192;
-
-const log = createLog('streams');
-
 /** One consumer: finds the producers that qualify, subscribes to them, and merges their data. */
 export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements Consumer<Out> {
   readonly #inbox: ConsumerInbox;
@@ -73,7 +60,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   readonly #options: ConsumerNodeOptions<Out>;
   readonly #selection: Selection;
   readonly #subscriptions = new Map<PeerId, Subscription>();
-  readonly #known = new Map<PeerId, KnownProducer>();
+  readonly #known: KnownProducers;
   readonly #changes: WatchSource<number> = createWatch(0);
   readonly #tickets: TicketCheck;
   /** Why producers of the stream are not wanted, if it is because of their tickets. */
@@ -86,7 +73,6 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   #datums = 0;
   #bytes = 0;
   #isEvaluationDue = false;
-  #hasForgotten = false;
 
   constructor(options: ConsumerNodeOptions<Out>) {
     const { definition, settings, scope, discovery, metrics, budget } = options;
@@ -94,6 +80,13 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     super({ definition, queue: inbox, budget, metrics, release: () => this.#release() });
     this.#inbox = inbox;
     this.#options = options;
+    this.#known = new KnownProducers({
+      name: definition.name,
+      total: options.knownProducers,
+      subscribed: this.#subscriptions,
+      createSource: (peer) => new ProducerInbox(peer, settings.bufferBytes, inbox.onReady),
+    });
+    scope.onClose(() => this.#known.release());
     const { prefer } = settings;
     const compare =
       prefer &&
@@ -139,10 +132,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   get interrupted(): readonly PeerId[] {
-    const isLive = (peer: PeerId): boolean => this.#subscriptions.get(peer)?.state === 'live';
-    return [...this.#known].flatMap(([peer, { position }]) =>
-      position.isInterrupted && !isLive(peer) ? [peer] : [],
-    );
+    return this.#known.interrupted.filter((peer) => this.#subscriptions.get(peer)?.state !== 'live');
   }
 
   get stats(): ConsumerStats {
@@ -241,7 +231,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     const { chosen, againInMs } = this.#selection.choose(this.#candidates, {
       nowMs: scope.runtime.now(),
       isLive: (peer) => this.#subscriptions.get(peer)?.state === 'live',
-      failedAtMs: (peer) => this.#known.get(peer)?.failedAtMs,
+      failedAtMs: (peer) => this.#known.failedAtMs(peer),
     });
     for (const [peer, subscription] of this.#subscriptions) {
       if (!chosen.has(peer)) this.#end(peer, subscription, byPeer.has(peer));
@@ -284,7 +274,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   #start(info: PeerInfo): void {
     const { scope, discovery, metrics, open, introductions } = this.#options;
-    const { source, position } = this.#knownOf(info.peer);
+    const { source, position } = this.#known.resume(info.peer);
     const subscription = new Subscription({
       scope: scope.child(shortId(info.peer)),
       info,
@@ -323,8 +313,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   #onChange(subscription: Subscription): void {
     if (subscription.state === 'waiting') {
-      const known = this.#known.get(subscription.info.peer);
-      if (known !== undefined) known.failedAtMs = this.#options.scope.runtime.now();
+      this.#known.markFailed(subscription.info.peer, this.#options.scope.runtime.now());
       // A failed producer makes room for another one. One that has left the catalog is not tried again.
       this.evaluate();
     }
@@ -337,30 +326,5 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   *#livePeers(): Iterable<PeerInfo> {
     for (const { state, info } of this.#subscriptions.values()) if (state === 'live') yield info;
-  }
-
-  #knownOf(peer: PeerId): KnownProducer {
-    const known = this.#known.get(peer) ?? {
-      source: new ProducerInbox(peer, this.#options.settings.bufferBytes, this.#inbox.onReady),
-      position: new Position(peer),
-      failedAtMs: undefined,
-    };
-    this.#known.delete(peer);
-    this.#known.set(peer, known);
-    this.#forgetOldest(peer);
-    return known;
-  }
-
-  #forgetOldest(newest: PeerId): void {
-    if (this.#known.size <= KNOWN_MAX) return;
-    const forgotten = forgetOldest(this.#known, ({ position }, peer) =>
-      peer === newest || this.#subscriptions.has(peer) ? undefined : !position.isInterrupted,
-    );
-    if (forgotten?.position.isInterrupted !== true || this.#hasForgotten) return;
-    this.#hasForgotten = true;
-    log.alert(
-      'a consumer of "%s" has lost thousands of producers, and reports no gap if the oldest return. Close producers, or give their nodes fixed keys',
-      this.name,
-    );
   }
 }

@@ -14,6 +14,7 @@ import { FunctionCode } from '../codes.ts';
 import { decodeFrame, type Frame, needsConfirmation, PART_BYTES_MAX, PART_BYTES_MIN } from './frame.ts';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
+import { PerFunction } from './per-function.ts';
 import { Polls } from './polls.ts';
 import { SentRequests } from './sent-requests.ts';
 import { UnconfirmedCalls } from './unconfirmed-calls.ts';
@@ -62,8 +63,8 @@ export class Multiplexer {
   /** Calls that may have something to send. */
   readonly #ready = new FunctionTurns<LinkCall>();
   readonly #large = new LargeMessages<LinkCall>();
-  readonly #polls = new Map<FunctionId, Polls>();
-  readonly #unconfirmed = new Map<FunctionId, UnconfirmedCalls>();
+  readonly #polls = new PerFunction(() => new Polls(this.#runtime));
+  readonly #unconfirmed = new PerFunction(() => new UnconfirmedCalls());
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
@@ -96,14 +97,11 @@ export class Multiplexer {
   }
 
   pollsOf(id: FunctionId): Polls {
-    const polls = this.#polls.get(id) ?? new Polls(this.#runtime);
-    this.#polls.set(id, polls);
-    return polls;
+    return this.#polls.getOrCreate(id);
   }
 
   unconfirmedOf(id: FunctionId): UnconfirmedCalls {
-    if (!this.#unconfirmed.has(id)) this.#unconfirmed.set(id, new UnconfirmedCalls());
-    return this.#unconfirmed.get(id) as UnconfirmedCalls;
+    return this.#unconfirmed.getOrCreate(id);
   }
 
   /** Whether a call may make an attempt. Without `mayQueue`, it must not have to wait behind unconfirmed calls. */
@@ -114,7 +112,7 @@ export class Multiplexer {
 
   /** Reports that the handler has sent the last response of a call. */
   onAnswered(id: FunctionId): void {
-    if (this.#polls.size > 0) this.#polls.get(id)?.widen();
+    this.#polls.get(id)?.widen();
   }
 
   /** Returns a number for a new call. */

@@ -27,6 +27,11 @@ export class Polls {
     return this.#unconfirmed < this.#window && this.#runtime.now() >= this.#pausedUntilMs;
   }
 
+  /** Whether no poll is unconfirmed and no pause is running. Only the size of the window is lost without this object. */
+  get isIdle(): boolean {
+    return this.#unconfirmed === 0 && this.hasRoom;
+  }
+
   begin(): void {
     this.#unconfirmed++;
   }

@@ -23,6 +23,10 @@ export class UnconfirmedCalls {
     return this.#count >= UNCONFIRMED_MAX || !this.#waiting.isEmpty;
   }
 
+  get isIdle(): boolean {
+    return this.#count === 0 && this.#waiting.isEmpty;
+  }
+
   /** Begins a call, at once or when there is room. */
   add(call: LimitedCall): void {
     if (this.isFull) this.#waiting.add(call);

@@ -22,6 +22,7 @@ import {
   type WatchSource,
 } from '@mosaik/primitives';
 import { identityOf } from '#platform/identity';
+import { OwnReachability } from '#platform/reachability';
 import { requireSupportedRuntime } from '#platform/runtime-support';
 import { AcceptLimiter } from '../adapter/accept-limiter.ts';
 import { rendezvousIds } from '../adapter/network-keys.ts';
@@ -49,7 +50,6 @@ import { Links } from './connections/links.ts';
 import { livenessProtocol } from './connections/liveness-protocol.ts';
 import { NetworkHandshake } from './connections/network-handshake.ts';
 import { Dialler } from './dialling/dialler.ts';
-import { OwnReachability } from './dialling/reachability.ts';
 import type { Identity } from './identity.ts';
 import { verifySignature } from './keys.ts';
 import { listenErrorOf } from './listen-error.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { natAddressIn } from '../../src/libp2p/dialling/reachability.ts';
+import { natAddressIn } from '../../src/libp2p/platform/node/reachability.ts';
 
 const MACHINE = ['127.0.0.1', '10.0.0.1', '::1', '2001:db8:0:0:1::1', 'fe80::1%eth0'];
 

@@ -11,6 +11,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import { NameResolver } from '#platform/names';
+import type { OwnReachability } from '#platform/reachability';
 import { PeerUnreachableError, WrongPeerError } from '../../errors.ts';
 import type { Address, AddressSource, ConnectOptions } from '../../transport.ts';
 import { dialError, nameAddress, peerNamedIn } from '../address.ts';
@@ -26,7 +27,6 @@ import { AddressBook } from './address-book.ts';
 import { isAllowedFromStranger } from './claimed-addresses.ts';
 import { hasHostName } from './host-names.ts';
 import { raceAddresses } from './race-addresses.ts';
-import type { OwnReachability } from './reachability.ts';
 import { Stagger } from './stagger.ts';
 
 /** Number of unproven addresses of one peer that may be dialled. */

@@ -9,8 +9,8 @@ import { nameAddress } from '../../address.ts';
 import { dropConnection, localPortOf } from '../../connection.ts';
 import type { Connections } from '../../connections/connections.ts';
 import { isAllowedFromRelay } from '../../dialling/claimed-addresses.ts';
-import { canonicalIp } from '../../dialling/reachability.ts';
 import type { Libp2pNode } from '../../node.ts';
+import { canonicalIp } from './reachability.ts';
 
 /** Time within which the nodes must reach each other. It is enough if one packet is lost, because it is sent again after 1 s. */
 const REACH_TIMEOUT_MS = 2_500;

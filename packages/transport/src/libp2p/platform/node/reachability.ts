@@ -8,18 +8,18 @@ import {
   type Timer,
   withTimeout,
 } from '@mosaik/primitives';
-import { forwardPort, machineAddresses } from '#platform/network';
-import { isLoopback } from '../../address.ts';
-import { type DialBack, encodeRequest, NONCE_BYTES, relayProtocol } from '../../relay/protocol.ts';
-import { Reservations } from '../../relay/reservations.ts';
-import type { Address, Reachability, Transport } from '../../transport.ts';
-import { nameAddress } from '../address.ts';
-import { localPortOf, peerOf } from '../connection.ts';
-import { toLibp2pPeerId } from '../keys.ts';
-import type { Libp2pNode } from '../node.ts';
-import type { Libp2pTransportOptions } from '../options.ts';
-import { isRelayed, relayedAddress } from '../relay/address.ts';
-import { isAllowedFromRelay } from './claimed-addresses.ts';
+import { isLoopback } from '../../../address.ts';
+import { type DialBack, encodeRequest, NONCE_BYTES, relayProtocol } from '../../../relay/protocol.ts';
+import { Reservations } from '../../../relay/reservations.ts';
+import type { Address, Reachability, Transport } from '../../../transport.ts';
+import { nameAddress } from '../../address.ts';
+import { localPortOf, peerOf } from '../../connection.ts';
+import { isAllowedFromRelay } from '../../dialling/claimed-addresses.ts';
+import { toLibp2pPeerId } from '../../keys.ts';
+import type { Libp2pNode } from '../../node.ts';
+import type { Libp2pTransportOptions } from '../../options.ts';
+import { isRelayed, relayedAddress } from '../../relay/address.ts';
+import { forwardPort, machineAddresses } from './network.ts';
 
 const HOST = /^\/ip[46]\/([^/]+)/;
 const MAPPED = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/;
@@ -66,7 +66,7 @@ const MAX_REQUESTS = 16;
 /** An address of a listener for plain TCP. */
 const LISTENER = /^\/ip[46]\/[^/]+\/tcp\/(\d+)(\/p2p\/[^/]+)?$/;
 
-interface OwnReachabilityOptions {
+export interface OwnReachabilityOptions {
   readonly node: Pick<Libp2pNode, 'addEventListener' | 'getConnections' | 'services'>;
   readonly scope: Scope;
   readonly transport: Pick<Transport, 'local' | 'open' | 'connections'>;

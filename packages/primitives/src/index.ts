@@ -76,6 +76,7 @@ export { Semaphore } from './semaphore.ts';
 export { SingleFlight } from './single-flight.ts';
 export { SlabAllocator } from './slab-allocator.ts';
 export { concatInSlices, runAtOnce, runInSlices, type Sliced } from './slices.ts';
+export { SweptMap } from './swept-map.ts';
 export * from './thenable.ts';
 export { TokenBuckets, type TokenBucketsOptions } from './token-buckets.ts';
 export {

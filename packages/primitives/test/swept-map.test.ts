@@ -1,18 +1,16 @@
-import type { FunctionId } from '@mosaik/primitives';
-import { expect, it } from 'vitest';
-import { PerFunction } from '../../src/link/per-function.ts';
-import { UnconfirmedCalls } from '../../src/link/unconfirmed-calls.ts';
+import { expect, it, vi } from 'vitest';
+import { SweptMap } from '../src/index.ts';
 
-it('a link keeps the state of functions with unconfirmed calls, and of a few others', () => {
-  const states = new PerFunction(() => new UnconfirmedCalls());
-  const ids = Array.from({ length: 10_000 }, (_, index) => `function ${index}` as FunctionId);
-  const busy = new Map<FunctionId, UnconfirmedCalls>();
-  for (const [index, functionId] of ids.entries()) {
-    const [calls, call] = [states.getOrCreate(functionId), { functionId, begin: () => {} }];
-    calls.add(call);
-    if (index % 20 === 0) busy.set(functionId, calls);
-    else calls.delete(call);
-  }
-  for (const [id, calls] of busy) expect(states.get(id)).toBe(calls);
-  expect(ids.filter((id) => states.get(id) !== undefined).length).toBeLessThanOrEqual(2 * busy.size);
+it('a swept map keeps its needed entries, and at most as many others', () => {
+  const isNeeded = vi.fn((value: boolean) => value);
+  const map = new SweptMap<number, boolean>(isNeeded);
+  for (let key = 0; key < 10_000; key++) map.set(key, key % 20 === 0);
+  expect([...map.values()].filter(Boolean)).toHaveLength(500);
+  expect(map.size).toBeLessThanOrEqual(1_000);
+  expect(isNeeded.mock.calls.length).toBeLessThan(20_000);
+});
+
+it('a swept map keeps a new entry, so that its caller can begin to use it', () => {
+  const map = new SweptMap<number, boolean>(() => false);
+  for (let key = 0; key < 100; key++) expect(map.set(key, false).has(key)).toBe(true);
 });

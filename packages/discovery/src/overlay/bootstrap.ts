@@ -213,7 +213,7 @@ export class Bootstrap {
     const addresses = [...new Set(found)].sort();
     if (addresses.join() === this.#addresses.join()) return;
     this.#addresses = addresses;
-    for (const known of [this.#problems, this.#slow])
+    for (const known of [this.#problems, this.#slow, this.#failures, this.#pausedUntilMs])
       for (const address of known.keys()) if (!addresses.includes(address)) known.delete(address);
     if (this.#findOwn()) this.#options.onSelf();
     this.wake();

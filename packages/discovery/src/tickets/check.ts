@@ -1,4 +1,4 @@
-import { abortable, type PeerId, type Scope, setNewest, TurnBudget } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, SweptMap, setNewest, TurnBudget } from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
 import { noTicketOf, TICKET_EXPIRED } from './refusal.ts';
@@ -76,7 +76,7 @@ interface Grant {
 
 export class PeerTicketCheck implements TicketCheck {
   readonly #options: TicketCheckOptions;
-  readonly #grants = new Map<PeerId, Grant>();
+  readonly #grants = new SweptMap<PeerId, Grant>((_, peer) => this.#options.lookUp(peer) !== undefined);
   /** Earliest time at which a result changes, by the wall clock. */
   #changesAtMs = Number.POSITIVE_INFINITY;
   #isChanging = false;

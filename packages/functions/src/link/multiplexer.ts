@@ -6,6 +6,7 @@ import {
   InFlightMap,
   inTurns,
   type Runtime,
+  SweptMap,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
@@ -14,7 +15,6 @@ import { FunctionCode } from '../codes.ts';
 import { decodeFrame, type Frame, needsConfirmation, PART_BYTES_MAX, PART_BYTES_MIN } from './frame.ts';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
-import { PerFunction } from './per-function.ts';
 import { Polls } from './polls.ts';
 import { SentRequests } from './sent-requests.ts';
 import { UnconfirmedCalls } from './unconfirmed-calls.ts';
@@ -63,8 +63,9 @@ export class Multiplexer {
   /** Calls that may have something to send. */
   readonly #ready = new FunctionTurns<LinkCall>();
   readonly #large = new LargeMessages<LinkCall>();
-  readonly #polls = new PerFunction(() => new Polls(this.#runtime));
-  readonly #unconfirmed = new PerFunction(() => new UnconfirmedCalls());
+  // A program may call a new name for each session. Removing idle states at once would allocate one for each sequential call.
+  readonly #polls = new SweptMap<FunctionId, Polls>(({ isIdle }) => !isIdle);
+  readonly #unconfirmed = new SweptMap<FunctionId, UnconfirmedCalls>(({ isIdle }) => !isIdle);
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
@@ -97,11 +98,13 @@ export class Multiplexer {
   }
 
   pollsOf(id: FunctionId): Polls {
-    return this.#polls.getOrCreate(id);
+    if (!this.#polls.has(id)) this.#polls.set(id, new Polls(this.#runtime));
+    return this.#polls.get(id) as Polls;
   }
 
   unconfirmedOf(id: FunctionId): UnconfirmedCalls {
-    return this.#unconfirmed.getOrCreate(id);
+    if (!this.#unconfirmed.has(id)) this.#unconfirmed.set(id, new UnconfirmedCalls());
+    return this.#unconfirmed.get(id) as UnconfirmedCalls;
   }
 
   /** Whether a call may make an attempt. Without `mayQueue`, it must not have to wait behind unconfirmed calls. */
@@ -112,7 +115,7 @@ export class Multiplexer {
 
   /** Reports that the handler has sent the last response of a call. */
   onAnswered(id: FunctionId): void {
-    this.#polls.get(id)?.widen();
+    if (this.#polls.size > 0) this.#polls.get(id)?.widen();
   }
 
   /** Returns a number for a new call. */

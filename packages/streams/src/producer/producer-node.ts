@@ -340,6 +340,8 @@ export class ProducerNode<In> {
     const fanout = this.#fanout;
     fanout.sealAll();
     this.#capacity.addCriteria(request);
+    const account = this.#accounts.of(info.peer);
+    account.subscriptions++;
     const channel: Subscriber = new Subscriber({
       ...request,
       runtime: this.#scope.runtime,
@@ -349,14 +351,17 @@ export class ProducerNode<In> {
       egress: this.#egress,
       deliveries: fanout.deliveries,
       dispatched: fanout.dispatched,
-      account: this.#accounts.of(info.peer),
+      account,
       epoch: this.epoch,
       next: this.next,
       onQueueChange: () => fanout.queueChanged(channel),
       onSent: (datums, bytes) => this.#options.metrics.sent(datums, bytes),
     });
     fanout.add(channel);
-    void link.ended.then(() => this.#remove(channel, fanout));
+    void link.ended.then(() => {
+      account.subscriptions--;
+      this.#remove(channel, fanout);
+    });
     this.#changed();
   }
 

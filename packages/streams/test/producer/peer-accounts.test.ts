@@ -1,6 +1,6 @@
 import type { PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import { PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
+import { type PeerAccount, PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
 import { TimeAccount } from '../../src/producer/subscribers/time-account.ts';
 
 const consumer = 'a'.repeat(64) as PeerId;
@@ -47,9 +47,27 @@ describe('the remaining time of a peer that returns', () => {
     accounts.of(consumer).waiting.setWaiting(false, 1_000);
     nowMs = 21_000;
     expect(accounts.of(consumer).waiting.leftMs(nowMs)).toBeCloseTo(150);
-    for (let index = 0; index < 4_096; index++) accounts.of(index.toString(16).padStart(64, '0') as PeerId);
+    for (let index = 0; index < 4_096; index++) accounts.of(`${index}` as PeerId).subscriptions++;
     expect(accounts.of(consumer).waiting.leftMs(nowMs)).toBe(250);
   });
+});
+
+it('a producer removes the account of a former consumer once it is full again', () => {
+  let nowMs = 0;
+  const accounts = new PeerAccounts({ now: () => nowMs }, () => 0);
+  const peers = ['subscribed', 'slow', 'costly', 'former'] as PeerId[];
+  const before = peers.map((peer) => accounts.of(peer));
+  const [subscribed, slow, costly] = before as [PeerAccount, PeerAccount, PeerAccount];
+  subscribed.subscriptions++;
+  slow.waiting.spend(100, nowMs);
+  costly.criteria.spend(100, nowMs);
+  const areKept = (): boolean[] => {
+    for (let index = 0; index < 100; index++) accounts.of(`${nowMs} ${index}` as PeerId);
+    return peers.map((peer) => before.includes(accounts.of(peer)));
+  };
+  expect(areKept()).toEqual([true, true, true, false]);
+  nowMs = 60_000;
+  expect(areKept()).toEqual([true, false, false, false]);
 });
 
 it('a peer that only seemed distant while it started loses its overdraft', () => {

@@ -1,4 +1,4 @@
-import { type PeerId, type Runtime, setNewest } from '@mosaik/primitives';
+import { type PeerId, type Runtime, SweptMap, setNewest } from '@mosaik/primitives';
 import { describeStreamCode, StreamCode } from '../../codes.ts';
 import type { Selector } from '../../criteria/filter.ts';
 import type { SubscriptionRefusal } from './capacity.ts';
@@ -30,16 +30,18 @@ export interface PeerAccount {
    * their blocks. Hundreds of full queues of a peer that does not read would otherwise exhaust the memory.
    */
   copiedBytes: number;
+  /** Number of its open subscriptions. */
+  subscriptions: number;
 }
 
 /**
- * The accounts of all peers. They are kept after a disconnection: a consumer that was disconnected as too slow subscribes again at once. With a
+ * The accounts of all peers. They are kept after a disconnection until they are full again: a consumer that was disconnected as too slow subscribes again at once. With a
  * full account it would hold up the others again each time.
  */
 export class PeerAccounts {
   readonly #runtime: Pick<Runtime, 'now'>;
   readonly #shortestRttMs: (peer: PeerId) => number | undefined;
-  readonly #accounts = new Map<PeerId, PeerAccount>();
+  readonly #accounts = new SweptMap<PeerId, PeerAccount>((account) => isInUse(account, this.#runtime.now()));
 
   constructor(runtime: Pick<Runtime, 'now'>, shortestRttMs: (peer: PeerId) => number | undefined) {
     this.#runtime = runtime;
@@ -53,6 +55,7 @@ export class PeerAccounts {
       waiting: new TimeAccount(WAITING_SHARE, nowMs, () => this.#overdraftMs(peer)),
       criteria: new TimeAccount(CRITERIA_SHARE, nowMs),
       copiedBytes: 0,
+      subscriptions: 0,
     };
     setNewest(this.#accounts, peer, account, ACCOUNTS_MAX);
     return account;
@@ -84,6 +87,13 @@ export class PeerAccounts {
     const rampMs = Math.min(RAMP_MS_MAX, RAMP_ROUND_TRIPS * (this.#shortestRttMs(peer) ?? 0));
     return Math.max(0, rampMs - BURST_MS);
   }
+}
+
+/** Whether an account has a subscription, or differs from a new one. */
+function isInUse({ subscriptions, copiedBytes, waiting, criteria }: PeerAccount, nowMs: number): boolean {
+  return (
+    subscriptions > 0 || copiedBytes > 0 || Math.min(waiting.leftMs(nowMs), criteria.leftMs(nowMs)) < BURST_MS
+  );
 }
 
 /** Whether a producer has consumers on other nodes than this peer. */

@@ -232,8 +232,9 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   onEnded(bond: Bond, end: BondEnd): void {
-    const info = this.options.discovery.catalog.get(bond.peer);
-    const member = this.peers.ended(bond, end, this.runtime.now(), info)?.status.member;
+    const [{ catalog }, nowMs] = [this.options.discovery, this.runtime.now()];
+    const member = this.peers.ended(bond, end, nowMs, catalog.get(bond.peer))?.status.member;
+    if (this.works) this.peers.forgetFormer(nowMs, this.works.replica.status.configuration, catalog);
     if (member !== undefined)
       this.#disconnected(member, { isGone: end.kind === 'lost' || end.kind === 'left' });
     this.changed();

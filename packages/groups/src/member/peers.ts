@@ -1,6 +1,6 @@
-import type { PeerInfo } from '@mosaik/discovery';
+import type { Catalog, PeerInfo } from '@mosaik/discovery';
 import { DecodeError, type PeerId, setNewest } from '@mosaik/primitives';
-import type { Configuration, MemberId } from '@mosaik/raft';
+import type { Configuration, ConfigurationInForce, MemberId } from '@mosaik/raft';
 import { isMemoryIncarnation } from '@mosaik/raft-log/incarnation';
 import { CloseCode } from '@mosaik/transport';
 import type { Bond, BondEnd } from '../bonds/bond.ts';
@@ -55,6 +55,10 @@ const RECONNECTING: readonly number[] = [
 
 /** Maximum number of peers that are remembered after their bond has ended. */
 const GONE_MAX = 1_024;
+/** Time for which a former member is remembered at least, in ms. All rules about recent departures use shorter times. */
+const FORMER_MS = 300_000;
+/** Minimum number of bonds that end between two searches for former members. */
+const ENDS_PER_REVIEW = 16;
 
 /** The members with which this one has bonds, and their status. */
 export class Peers {
@@ -74,6 +78,7 @@ export class Peers {
   /** Whether this member cannot reach a majority of the voters. It reports this to its followers, which cannot know it otherwise. */
   isCutOff = false;
   #sorted: readonly BondedPeer[] | undefined;
+  #endsUntilReview = ENDS_PER_REVIEW;
 
   get size(): number {
     return this.#byPeer.size;
@@ -141,6 +146,29 @@ export class Peers {
     const gone = { atMs, status, isLost, process: known.process, entryVersion: info?.version.update };
     setNewest(this.#gone, bond.peer, gone, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
+  }
+
+  /**
+   * Forgets former members whose nodes have left the network long ago. Each takes about 1 KB in each group of a node. Call this when a bond
+   * has ended.
+   */
+  forgetFormer(
+    nowMs: number,
+    { configuration }: Pick<ConfigurationInForce, 'configuration'>,
+    catalog: Pick<Catalog, 'get'>,
+  ): void {
+    if (--this.#endsUntilReview > 0) return;
+    const configured = new Set(
+      [...configuration.voters, ...configuration.learners].map((member) => this.peerOf(member)),
+    );
+    for (const [peer, { atMs }] of this.#gone)
+      if (nowMs - atMs > FORMER_MS && !configured.has(peer) && catalog.get(peer) === undefined)
+        this.#gone.delete(peer);
+    for (const [member, peer] of this.#peerOf) {
+      if (this.hasMet(peer) || configured.has(peer)) continue;
+      for (const known of [this.#peerOf, this.#isLeaving, this.#leftLineage]) known.delete(member);
+    }
+    this.#endsUntilReview = Math.max(ENDS_PER_REVIEW, this.#peerOf.size);
   }
 
   /** Returns the peer that runs a member, or that ran it when it was last seen. */

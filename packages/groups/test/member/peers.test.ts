@@ -1,3 +1,4 @@
+import type { PeerInfo } from '@mosaik/discovery';
 import type { PeerId } from '@mosaik/primitives';
 import type { Incarnation } from '@mosaik/raft-log';
 import { expect, it } from 'vitest';
@@ -60,3 +61,20 @@ it.for([undefined, { process: 2 }])(
     expect(peers.hasRestarted({ peer: bond.peer, process: 2 })).toBe(true);
   },
 );
+
+it('a member forgets former members unless they are recent, in the configuration or in the catalog', () => {
+  const peers = new Peers();
+  const configuration = { voters: [memberAt(0)], learners: [memberAt(1)] };
+  const catalog = { get: (peer: PeerId) => (peer === peerAt(2) ? ({} as PeerInfo) : undefined) };
+  const remembered = (): number[] =>
+    [...Array(500).keys()].filter((index) => peers.isLeaving(memberAt(index)));
+  for (let index = 0; index < 500; index++) {
+    const [bond, nowMs] = [bondWith(peerAt(index), index), index * 60_000];
+    peers.reported(bond, nowMs);
+    peers.ended(bond, { kind: 'left', code: 0 }, nowMs);
+    peers.forgetFormer(nowMs, { configuration }, catalog);
+    expect(peers.leftAfter(nowMs - 300_000).length).toBe(Math.min(5, index + 1));
+  }
+  expect(remembered().filter((index) => index < 475)).toEqual([0, 1, 2]);
+  expect([0, 1, 2, 3].map((index) => peers.hasMet(peerAt(index)))).toEqual([true, true, true, false]);
+});

@@ -15,7 +15,7 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
   const [entries, bytes] = [
     metrics.gauge('mosaik.collections.entries', { description: 'Entries of a collection or space' }),
     metrics.gauge('mosaik.collections.bytes', { description: 'Size of all keys and values' }),
-  ].map((gauge) => gauge.with({ collection: name }));
+  ].map((gauge) => openGauge(gauge.with({ collection: name })));
   const jobs = new JobGauges(replica);
   const report = (): void => {
     const stores = [...replica.state.collections].flatMap(([part, { store }]) =>
@@ -36,9 +36,26 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
   return () => {
     unsubscribe();
     timer?.cancel();
-    entries?.set(0);
-    bytes?.set(0);
+    entries?.close();
+    bytes?.close();
     jobs.close();
+  };
+}
+
+interface OpenGauge {
+  set(value: number): void;
+  /** Resets the value. At the limit of the metric, another series can then replace this one. */
+  close(): void;
+}
+
+function openGauge(series: BoundGauge): OpenGauge {
+  let current = 0;
+  const observed = series.observe(() => current);
+  return {
+    set(value) {
+      current = value;
+    },
+    close: () => observed[Symbol.dispose](),
   };
 }
 
@@ -47,7 +64,7 @@ class JobGauges {
   readonly #replica: CollectionsReplica;
   readonly #gauge: Gauge;
   /** By the name of the queue, in the order of {@link JOB_STATES}. Finding a series by its labels takes much longer than setting it. */
-  readonly #series = new Map<string, readonly BoundGauge[]>();
+  readonly #series = new Map<string, readonly OpenGauge[]>();
   /** The collections that may have changed since the last report. Undefined stands for all. */
   #changed: Set<string> | undefined;
   #isClosed = false;
@@ -73,7 +90,7 @@ class JobGauges {
 
   close(): void {
     this.#isClosed = true;
-    for (const series of this.#series.values()) for (const one of series) one.set(0);
+    for (const series of this.#series.values()) for (const one of series) one.close();
   }
 
   #set(name: string): void {
@@ -81,7 +98,8 @@ class JobGauges {
     if (this.#isClosed || !(store instanceof JobStore)) return;
     const queue = metricLabelOf(this.#replica.name, name);
     const series =
-      this.#series.get(name) ?? Object.keys(JOB_STATES).map((state) => this.#gauge.with({ queue, state }));
+      this.#series.get(name) ??
+      Object.keys(JOB_STATES).map((state) => openGauge(this.#gauge.with({ queue, state })));
     this.#series.set(name, series);
     for (const [index, stored] of Object.values(JOB_STATES).entries())
       series[index]?.set(stored.reduce((sum, one) => sum + store.table.count(one), 0));

@@ -54,6 +54,19 @@ describe('the metrics of a node', () => {
         [{ value: scores.stats.bytes, labels }],
       ]);
     }));
+
+  it('replace the series of a closed collection when a metric is full', () =>
+    inWorld({ seed: 18 }, async (world) => {
+      const { collections, transport } = await startNode(world, 'node');
+      await collections.open(map('open'));
+      await (await collections.open(map('closed'))).close();
+      const gauge = transport.metrics.gauge('mosaik.collections.entries', {
+        description: 'Entries of a collection or space',
+      });
+      for (let index = 0; index < 2_000; index++) gauge.set(1, { other: index });
+      const series = transport.metrics.snapshot()['mosaik.collections.entries'];
+      expect(series?.flatMap(({ labels }) => labels['collection'] ?? [])).toEqual(['open']);
+    }));
 });
 
 describe('a definition', () => {

@@ -286,10 +286,11 @@ export const commandCodec: Codec<Command> = withInPlace(withViews, {
 
 export const resultCodec: Codec<CommandResult> = cborCodec<CommandResult>(UNLIMITED);
 
-/** Operations that may be rejected after they have changed some entries. */
-const PARTIAL: ReadonlySet<CommandOperation['type']> = new Set(['putAll', 'addAll']);
-
-/** Whether rejected operations leave the state unchanged without an undo. */
-export function isSingle([first, ...others]: readonly CommandOperation[]): boolean {
-  return first === undefined || (others.length === 0 && !PARTIAL.has(first.type));
+/** Whether rejected operations leave the state unchanged without an undo. An undo makes the next write copy the index of its page. */
+export function isSingle(operations: readonly CommandOperation[]): boolean {
+  const [first] = operations;
+  if (operations.length > 1) return false;
+  // These may be rejected after they have changed some entries.
+  if (first?.type === 'putAll') return first.entries.length <= 1;
+  return first?.type !== 'addAll' || first.keys.length <= 1;
 }

@@ -95,7 +95,8 @@ export class TableStore implements EntryStore {
   }
 
   #add(key: SortKey, context: OperationContext): boolean {
-    if (this.table.get(key) !== undefined) return false;
+    // Not `get`, because writes would fill the cache of reads on all members.
+    if ((this.table.known(key) ?? this.table.find(key)) !== undefined) return false;
     this.#put(key, NO_VALUE, context);
     return true;
   }

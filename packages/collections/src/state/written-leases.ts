@@ -22,7 +22,9 @@ export function* replaceLeases(
   const terms = 'lease' in operation ? operation.lease : undefined;
   for (const key of leasedKeys(operation, { kind, changes: changes.filter((change) => 'key' in change) })) {
     const place = leaseKey({ in: operation.in, key });
-    if (terms === undefined || store.get(key) === undefined) state.leases.delete(place);
+    // A put removes no entry, and a search would fill the cache of reads on all members.
+    if (terms === undefined || (operation.type !== 'put' && store.get(key) === undefined))
+      state.leases.delete(place);
     else grantLease(state, place, { ...terms, at, by });
     if (endsSlice()) yield;
   }

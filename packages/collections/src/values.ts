@@ -30,7 +30,7 @@ export interface Values<Value> {
    * @throws {ValueRefusedError} when the schema of this node rejects the value.
    */
   decode(bytes: Uint8Array): Value;
-  /** Decodes a small value without calling code of the program. Returns undefined for other values, and instead of throwing. */
+  /** Decodes a small primitive value without calling code of the program. Returns undefined for other values, and instead of throwing. */
   decodeIfCheap?(bytes: Uint8Array): Value | undefined;
   /** Decodes a copy of an entry's value. Throws like `decode`. */
   read(entry: EncodedEntry): Value;
@@ -137,14 +137,13 @@ export function valuesOf<Value>({
   };
 }
 
-/** Maximum size of a value that is decoded about as fast as a lazy field is created. Strings may be longer, because they are only copied. */
-const CHEAP_BYTES = 32;
-const CHEAP_TEXT_BYTES = 1_024;
-/** Major type of strings in CBOR (RFC 8949 §3.1). */
-const TEXT = 3;
+/** Maximum size of a string that is decoded about as fast as a lazy field is created. */
+const CHEAP_BYTES = 1_024;
+/** Major types of CBOR whose values are immutable: integers, strings, and floats and simple values (RFC 8949 §3.1). */
+const PRIMITIVE_TYPES: readonly number[] = [0, 1, 3, 7];
 
 function decodeIfCheap<Value>(bytes: Uint8Array): Value | undefined {
-  if (bytes.length > ((bytes[0] as number) >> 5 === TEXT ? CHEAP_TEXT_BYTES : CHEAP_BYTES)) return undefined;
+  if (bytes.length > CHEAP_BYTES || !PRIMITIVE_TYPES.includes((bytes[0] as number) >> 5)) return undefined;
   try {
     return cbor.decode(bytes) as Value;
   } catch {

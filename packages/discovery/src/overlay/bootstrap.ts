@@ -4,6 +4,7 @@ import {
   type PeerId,
   randomInt,
   type Scope,
+  setNewest,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
@@ -62,6 +63,9 @@ interface BootstrapOptions {
   /** Default: the one of this platform. */
   readonly retry?: DialRetry;
 }
+
+/** Maximum number of addresses whose failures are kept. They outlive a lookup, because the next one may return the address again. */
+const FAILED_MAX = 1_024;
 
 /** Failed dials of an address since its last answer. */
 interface Failures {
@@ -213,7 +217,7 @@ export class Bootstrap {
     const addresses = [...new Set(found)].sort();
     if (addresses.join() === this.#addresses.join()) return;
     this.#addresses = addresses;
-    for (const known of [this.#problems, this.#slow, this.#failures, this.#pausedUntilMs])
+    for (const known of [this.#problems, this.#slow])
       for (const address of known.keys()) if (!addresses.includes(address)) known.delete(address);
     if (this.#findOwn()) this.#options.onSelf();
     this.wake();
@@ -312,14 +316,24 @@ export class Bootstrap {
     this.#problems.set(address, toError(thrown).message);
     // The pauses are spread evenly, so that a restarted node is reached at once, although all nodes have lost it together.
     if (this.#retryMs > RETRY_MS)
-      this.#pausedUntilMs.set(address, scope.runtime.now() + scope.runtime.random() * this.#retryMs);
+      setNewest(
+        this.#pausedUntilMs,
+        address,
+        scope.runtime.now() + scope.runtime.random() * this.#retryMs,
+        FAILED_MAX,
+      );
     // A proxy refuses in the same way while its node is down. When that node is back, it depends on the holders, see `RETRY_MS`.
     const refusedMs = thrown instanceof NotAdmittedError && !isHolder() ? MAX_REFUSED_MS : 0;
     const count = (this.#failures.get(address)?.count ?? 0) + 1;
     const delayMs = Math.min(Math.max(this.#retry.maxDelayMs, refusedMs), RETRY_MS * 2 ** count);
     if (delayMs === 0) this.#failures.delete(address);
     else
-      this.#failures.set(address, { count, untilMs: scope.runtime.now() + jitter(scope.runtime, delayMs) });
+      setNewest(
+        this.#failures,
+        address,
+        { count, untilMs: scope.runtime.now() + jitter(scope.runtime, delayMs) },
+        FAILED_MAX,
+      );
   }
 
   #answered(address: Address, peer: PeerId, dialMs: number): void {

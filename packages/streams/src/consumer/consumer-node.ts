@@ -82,6 +82,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#options = options;
     this.#known = new KnownProducers({
       name: definition.name,
+      runtime: scope.runtime,
       total: options.knownProducers,
       subscribed: this.#subscriptions,
       createSource: (peer) => new ProducerInbox(peer, settings.bufferBytes, inbox.onReady),
@@ -313,7 +314,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   #onChange(subscription: Subscription): void {
     if (subscription.state === 'waiting') {
-      this.#known.markFailed(subscription.info.peer, this.#options.scope.runtime.now());
+      this.#known.markFailed(subscription.info.peer);
       // A failed producer makes room for another one. One that has left the catalog is not tried again.
       this.evaluate();
     }

@@ -1,4 +1,4 @@
-import { createLog, type PeerId } from '@mosaik/primitives';
+import { createLog, type PeerId, type Runtime } from '@mosaik/primitives';
 import { forgetOldest } from '../forget-oldest.ts';
 import type { ProducerInbox } from './inbox.ts';
 import { Position } from './position.ts';
@@ -8,6 +8,8 @@ const CONSUMER_MAX = 8_192;
 /** Above this total of a node, a consumer that remembers {@link FORMER_MIN} former producers forgets one for each new producer. */
 const NODE_MAX = 131_072;
 const FORMER_MIN = 64;
+/** Time for which this never affects a lost producer, in ms. After a partition, all producers of a consumer are lost, and return with gaps. */
+const LOST_KEPT_MS = 3_600_000;
 
 const log = createLog('streams');
 
@@ -29,6 +31,7 @@ export interface KnownTotal {
 interface KnownProducersOptions {
   /** Name of the stream. */
   readonly name: string;
+  readonly runtime: Pick<Runtime, 'now'>;
   readonly total: KnownTotal;
   readonly subscribed: ReadonlyMap<PeerId, unknown>;
   readonly createSource: (peer: PeerId) => ProducerInbox;
@@ -52,9 +55,9 @@ export class KnownProducers {
     return this.#known.get(peer)?.failedAtMs;
   }
 
-  markFailed(peer: PeerId, nowMs: number): void {
+  markFailed(peer: PeerId): void {
     const known = this.#known.get(peer);
-    if (known !== undefined) known.failedAtMs = nowMs;
+    if (known !== undefined) known.failedAtMs = this.#options.runtime.now();
   }
 
   /** Returns the state with which a new subscription continues. */
@@ -73,19 +76,22 @@ export class KnownProducers {
   }
 
   #create(peer: PeerId): KnownProducer {
-    const { total, subscribed } = this.#options;
+    const { runtime, total, subscribed } = this.#options;
     const { size } = this.#known;
-    if (size >= CONSUMER_MAX || (total.count >= NODE_MAX && size - subscribed.size >= FORMER_MIN))
-      this.#forgetOldest();
+    if (size >= CONSUMER_MAX) this.#forgetOldest(Number.POSITIVE_INFINITY);
+    else if (total.count >= NODE_MAX && size - subscribed.size >= FORMER_MIN)
+      this.#forgetOldest(runtime.now() - LOST_KEPT_MS);
     total.count++;
     return { position: new Position(peer), source: undefined, failedAtMs: undefined };
   }
 
-  #forgetOldest(): void {
+  /** Forgets a producer without a subscription that has closed, or was lost before a monotonic time. */
+  #forgetOldest(lostBeforeMs: number): void {
     const { name, total, subscribed } = this.#options;
-    const forgotten = forgetOldest(this.#known, ({ position }, peer) =>
-      subscribed.has(peer) ? undefined : !position.isInterrupted,
-    );
+    const forgotten = forgetOldest(this.#known, ({ position: { isInterrupted }, failedAtMs }, peer) => {
+      const isRecent = isInterrupted && failedAtMs !== undefined && failedAtMs >= lostBeforeMs;
+      return isRecent || subscribed.has(peer) ? undefined : !isInterrupted;
+    });
     if (forgotten === undefined) return;
     total.count--;
     if (!forgotten.position.isInterrupted || total.hasAlerted) return;

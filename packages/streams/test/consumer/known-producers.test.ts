@@ -13,15 +13,17 @@ function createConsumer(total = { count: 0, hasAlerted: false }) {
   const inbox = new ConsumerInbox();
   const subscribed = new Map<PeerId, unknown>();
   const createSource = (peer: PeerId) => new ProducerInbox(peer, 1_000, inbox.onReady);
-  const known = new KnownProducers({ name: 'items', total, subscribed, createSource });
+  const clock = { nowMs: 0, now: () => clock.nowMs };
+  const known = new KnownProducers({ name: 'items', runtime: clock, total, subscribed, createSource });
   /** Subscribes to a producer, which then closes or is lost. */
   const meet = (index: number, end: 'closes' | 'is lost' | 'stays'): void => {
     const { position } = known.resume(peerOf(index));
     position.begin({ epoch: EPOCH, next: 0 });
+    if (end !== 'stays') known.markFailed(peerOf(index));
     if (end === 'closes') position.finish({ next: 0 });
     if (end === 'stays') subscribed.set(peerOf(index), position);
   };
-  return { inbox, known, meet, total };
+  return { clock, inbox, known, meet, total };
 }
 
 it('a consumer frees the empty inbox of a former producer, and keeps its position', async () => {
@@ -57,6 +59,17 @@ it('a consumer on a full node remembers its current producers, and a few lost on
     meet(index, index < 500 ? 'stays' : index < 531 ? 'is lost' : 'closes');
   expect(known.interrupted).toHaveLength(531);
   expect(total).toEqual({ count: NODE_MAX + 564, hasAlerted: false });
+});
+
+it('a consumer on a full node remembers all lost producers for an hour', () => {
+  const { clock, known, meet } = createConsumer({ count: NODE_MAX, hasAlerted: false });
+  for (let index = 0; index < 200; index++) meet(index, 'is lost');
+  clock.nowMs = 3_600_000;
+  for (let index = 200; index < 210; index++) meet(index, 'is lost');
+  expect(known.interrupted).toHaveLength(210);
+  clock.nowMs++;
+  meet(210, 'closes');
+  expect(known.interrupted).toHaveLength(209);
 });
 
 it('a consumer alerts when it forgets a lost producer', () => {

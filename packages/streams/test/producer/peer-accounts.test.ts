@@ -70,6 +70,18 @@ it('a producer removes the account of a former consumer once it is full again', 
   expect(areKept()).toEqual([true, false, false, false]);
 });
 
+it('a distant peer keeps its debt while it is disconnected and other accounts are removed', () => {
+  let [nowMs, rttMs]: [number, number | undefined] = [0, 1_000];
+  const accounts = new PeerAccounts({ now: () => nowMs }, () => rttMs);
+  accounts.of(consumer).waiting.setWaiting(true, 0);
+  nowMs = 10_000;
+  accounts.of(consumer).waiting.setWaiting(false, nowMs);
+  rttMs = undefined;
+  for (let index = 0; index < 100; index++) accounts.of(`${index}` as PeerId);
+  rttMs = 1_000;
+  expect(accounts.of(consumer).waiting.leftMs(nowMs)).toBe(-3_000);
+});
+
 it('a peer that only seemed distant while it started loses its overdraft', () => {
   let rttMs = 1_000;
   const { waiting } = new PeerAccounts({ now: () => 0 }, () => rttMs).of(consumer);

@@ -91,9 +91,7 @@ export class PeerAccounts {
 
 /** Whether an account has a subscription, or differs from a new one. */
 function isInUse({ subscriptions, copiedBytes, waiting, criteria }: PeerAccount, nowMs: number): boolean {
-  return (
-    subscriptions > 0 || copiedBytes > 0 || Math.min(waiting.leftMs(nowMs), criteria.leftMs(nowMs)) < BURST_MS
-  );
+  return subscriptions > 0 || copiedBytes > 0 || !waiting.isFull(nowMs) || !criteria.isFull(nowMs);
 }
 
 /** Whether a producer has consumers on other nodes than this peer. */

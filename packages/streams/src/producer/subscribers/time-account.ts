@@ -35,6 +35,11 @@ export class TimeAccount {
     return this.#leftMs;
   }
 
+  /** Whether the account equals a new one. Unlike `leftMs`, it does not cut a debt to the current overdraft, which is 0 for a disconnected peer. */
+  isFull(nowMs: number): boolean {
+    return !this.#isWaiting && this.#leftMs + (nowMs - this.#atMs) * this.#share >= BURST_MS;
+  }
+
   /** Charges time that was spent without waiting. Returns the remaining time in ms. */
   spend(ms: number, nowMs: number): number {
     this.#settle(nowMs);

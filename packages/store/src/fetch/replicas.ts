@@ -11,6 +11,7 @@ import {
   type WatchSource,
 } from '@mosaik/primitives';
 import type { Epoch, Sequence } from '@mosaik/streams';
+import { keyOf } from '../log/log-key.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
@@ -157,6 +158,14 @@ export class Replicas {
   /** All logs that any replica offers. */
   get offers(): readonly Offered[] {
     return this.all.flatMap(({ peer, offers }) => offers.map((offer) => ({ peer, offer })));
+  }
+
+  /** All offers, by the key of their log. */
+  offersByKey(): Map<string, LogOffer[]> {
+    return Map.groupBy(
+      this.all.flatMap(({ offers }) => offers),
+      keyOf,
+    );
   }
 
   producerStateOf(producer: PeerId, log: Epoch): ProducerState {

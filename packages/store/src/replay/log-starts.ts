@@ -7,6 +7,13 @@ import type { ReplaySettings } from './settings.ts';
 /** Time in which nodes that start together find each other. Logs that become known in it count as having existed when a replay began. */
 const STARTING_MS = 10_000;
 
+/** Whether a replica that has not answered may have data of a log that a replay from the start or from a time needs. */
+export function mayBeginEarlier(begin: ReplaySettings['begin'], offers: readonly LogOffer[]): boolean {
+  const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);
+  // Older data in a mirror proves nothing, because a hole may lie between it and the start.
+  return start > 0 && !offers.some(({ isOwn, first }) => isOwn && first < start);
+}
+
 /** Decides at which offset a replay that has begun starts each log. */
 export class LogStarts {
   /** Monotonic time from which new logs and replicas count as later than the replay, in ms. */

@@ -1,30 +1,22 @@
-import type { Discovery } from '@mosaik/discovery';
 import {
   type Condition,
   createWatch,
-  type Log,
-  type PeerId,
   requireAtLeast,
-  type Scope,
-  type StoreId,
   shortId,
-  type TimeSlices,
-  type TurnBudget,
   type WaitOptions,
   type WatchSource,
   watchCondition,
 } from '@mosaik/primitives';
-import { Reader, type Sequence, type StreamDefinition, type Why } from '@mosaik/streams';
+import { Reader, type Sequence, type Why } from '@mosaik/streams';
 import { LogSource } from '../fetch/log-source.ts';
-import { endOf, firstOf, newFromOf, sinceOf } from '../fetch/offsets.ts';
+import { endOf, newFromOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
-import type { Reach } from '../fetch/requests.ts';
 import { keyOf } from '../log/log-key.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
 import { type Followed, LogOrder } from './log-order.ts';
-import { LogStarts } from './log-starts.ts';
+import { LogStarts, mayBeginEarlier } from './log-starts.ts';
 import { LogQueue, Merge, positionOf, type ReplayPlace } from './merge.ts';
 import type {
   CaughtUp,
@@ -35,7 +27,7 @@ import type {
   ReplayStats,
   ReplayWhen,
 } from './replay.ts';
-import type { ReplaySettings } from './settings.ts';
+import type { ReplayNodeOptions } from './replay-options.ts';
 import { whyReplay } from './why.ts';
 
 /** Maximum number of logs that one replay merges. Further ones wait until others have ended, and the replay is not caught up meanwhile. */
@@ -50,26 +42,6 @@ const BEGIN_GRACE_MS = 1_000;
 interface FollowedLog extends Followed {
   /** Whether all its data is newer than the replay, so that it does not delay `caughtUp`. */
   readonly isNew: boolean;
-}
-
-interface ReplayNodeOptions<Out> {
-  readonly definition: StreamDefinition<never, Out>;
-  /** Id under which the replicas of the stream are advertised. */
-  readonly store: StoreId;
-  readonly settings: ReplaySettings;
-  /** Time after which the replay is caught up without the logs of its cursor that no replica offers up to their positions. May be infinite. */
-  readonly unofferedWaitMs: number;
-  readonly scope: Scope;
-  readonly discovery: Discovery;
-  readonly reach: Reach;
-  readonly log: Log;
-  readonly budget: TimeSlices;
-  /** Limits the replays of the node that close in one turn of the event loop. */
-  readonly closes: TurnBudget;
-  readonly includesSelf: () => boolean;
-  readonly pendingCatalog: () => Promise<void> | undefined;
-  readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
-  readonly onClosing: () => void;
 }
 
 /** One replay: finds the logs of a stream and their replicas, and delivers them to its readers. */
@@ -238,7 +210,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (this.#starts === undefined) return;
     this.#isFull = false;
     this.#resume();
-    const offered = this.#offered();
+    const offered = this.replicas.offersByKey();
     for (const [key, offers] of offered) {
       const ended = this.#ended.get(key);
       if (!this.#isKnown(key)) this.#add(offers, this.#starts.ofLater(offers, this.#marks.value));
@@ -261,13 +233,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (replicas.answered > 0) this.#answeredAtMs ??= this.#options.scope.runtime.now();
     if (!replicas.isSettled((this.#answeredAtMs ?? 0) + BEGIN_GRACE_MS)) return false;
     if (begin.kind !== 'start' && begin.kind !== 'since') return true;
-    const mayBeginEarlier = (offers: readonly LogOffer[]): boolean => {
-      const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);
-      // Older data in a mirror proves nothing, because a hole may lie between it and the start.
-      return start > 0 && !offers.some(({ isOwn, first }) => isOwn && first < start);
-    };
-    const mayLack = replicas.busy !== undefined && [...this.#offered().values()].some(mayBeginEarlier);
-    return replicas.answered >= minReplicas && !mayLack;
+    const offered = replicas.busy === undefined ? [] : [...replicas.offersByKey().values()];
+    return replicas.answered >= minReplicas && !offered.some((offers) => mayBeginEarlier(begin, offers));
   }
 
   #begin(): void {
@@ -275,7 +242,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const starts = new LogStarts(scope.runtime, settings.begin, discovery.wallNow());
     this.#starts = starts;
     this.#resume();
-    for (const [key, offers] of this.#offered())
+    for (const [key, offers] of this.replicas.offersByKey())
       if (!this.#isKnown(key)) this.#add(offers, starts.ofKnown(offers));
   }
 
@@ -308,17 +275,6 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   #isKnown(key: string): boolean {
     return this.#followed.has(key) || this.#resumed.has(key) || this.#ended.has(key);
-  }
-
-  #offered(): Map<string, LogOffer[]> {
-    const byLog = new Map<string, LogOffer[]>();
-    for (const { offer } of this.replicas.offers) {
-      const key = keyOf(offer);
-      const known = byLog.get(key);
-      if (known === undefined) byLog.set(key, [offer]);
-      else known.push(offer);
-    }
-    return byLog;
   }
 
   #follow({ producer, log, next: start, last }: CursorPosition, isResumed: boolean): void {

@@ -17,13 +17,14 @@ export class Delivery {
   lastMs: number | undefined;
   /** Whether any data was delivered. */
   hasMoved = false;
-  isCaughtUp = false;
+  isCaughtUp: boolean;
   readonly #sink: Sink;
 
-  constructor({ sink, start, lastMs, scope }: LogSourceOptions) {
+  constructor({ sink, start, lastMs, isCaughtUp = false, scope }: LogSourceOptions) {
     this.pace = new Pace(scope.runtime);
     this.position = start;
     this.lastMs = lastMs;
+    this.isCaughtUp = isCaughtUp;
     this.#sink = sink;
   }
 

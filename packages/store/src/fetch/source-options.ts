@@ -17,6 +17,8 @@ export interface LogSourceOptions {
   readonly hashBefore?: (offset: Sequence) => Promise<Uint8Array | undefined>;
   /** Whether the start comes from a cursor. If the log no longer exists, this is then an error and not a gap. */
   readonly isResumed: boolean;
+  /** Whether an earlier source of the log has reported `caughtUp` to the reader. Default false. */
+  readonly isCaughtUp?: boolean;
   /** Whether missing data is awaited without a limit while the producer is busy. */
   readonly waitsForProducer?: boolean;
   /** Time after which data counts as missing if its replica has no free link for this node. Default: no limit. */

@@ -43,6 +43,12 @@ export type Plan =
 
 export type FollowPlan = Plan & { readonly kind: 'follow' };
 
+/** Reason for a wait in which only mirrors offer the log. */
+export const NO_FURTHER_DATA =
+  'the producer is offline, and the mirrors that answer do not have this data yet';
+/** Reason for a wait in which no replica offers the log. */
+export const NO_REPLICA = 'no peer with the log answers';
+
 /** Minimum amount of data for reading from a mirror. Below it the producer is faster, as it has recent data in memory. */
 const MIRROR_BYTES_MIN = 1024 * 1024;
 /** Round trip of a replica that was never measured. */
@@ -88,12 +94,7 @@ function withoutData(situation: Situation, usable: readonly SourceCandidate[]): 
   // No new data is expected. A link for each log of such producers would exceed the limit of the replica.
   if (atEnd !== undefined && !isCaughtUp)
     return { kind: 'follow', peer: atEnd.peer, untilEnd: true, isLast: true };
-  if (usable.length > 0)
-    return {
-      kind: 'wait',
-      why: 'the producer is offline, and the mirrors that answer do not have this data yet',
-    };
-  return { kind: 'wait', why: 'no peer with the log answers' };
+  return { kind: 'wait', why: usable.length > 0 ? NO_FURTHER_DATA : NO_REPLICA };
 }
 
 /** Whether a reader should leave its replica for a new plan: the producer may be back or too slow, or another mirror may have more. */

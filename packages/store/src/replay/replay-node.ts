@@ -1,6 +1,7 @@
 import {
   type Condition,
   createWatch,
+  type PeerId,
   requireAtLeast,
   shortId,
   type WaitOptions,
@@ -18,6 +19,7 @@ import { EndedLogs } from './ended-logs.ts';
 import { type Followed, LogOrder } from './log-order.ts';
 import { LogStarts, mayBeginEarlier } from './log-starts.ts';
 import { LogQueue, Merge, positionOf, type ReplayPlace } from './merge.ts';
+import { type FollowedLog, type ParkedLog, ParkedLogs } from './parked-logs.ts';
 import type {
   CaughtUp,
   Replay,
@@ -30,19 +32,17 @@ import type {
 import type { ReplayNodeOptions } from './replay-options.ts';
 import { whyReplay } from './why.ts';
 
-/** Maximum number of logs that one replay merges. Further ones wait until others have ended, and the replay is not caught up meanwhile. */
-const LOGS_MAX = 4_096;
-const FULL = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
+/** Maximum number of logs that one replay follows. Further ones wait until others have ended or are parked, and the replay is not caught up meanwhile. */
+const FOLLOWED_MAX = 4_096;
+/** Maximum number of followed and parked logs together. With the ended ones, they must fit in the 20,000 positions of a snapshot. */
+const LOGS_MAX = 12_288;
+const fullText = (limit: number): string =>
+  `has reached its limit of ${limit} logs, and does not deliver the data of further ones. Give producers permanent keys and store their logs on disk, so that a restart continues them`;
 const OUT_OF_ORDER =
   'a replay of "%s" cannot fetch an earlier log of a producer (%s), and continues with later ones. The data of that producer may be out of order';
 const BATCH_MAX = 256;
 /** Time after the first answer in which further replicas delay the beginning. */
 const BEGIN_GRACE_MS = 1_000;
-
-interface FollowedLog extends Followed {
-  /** Whether all its data is newer than the replay, so that it does not delay `caughtUp`. */
-  readonly isNew: boolean;
-}
 
 /** One replay: finds the logs of a stream and their replicas, and delivers them to its readers. */
 export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtUp> implements Replay<Out> {
@@ -51,8 +51,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #caughtUp: Condition;
   readonly #options: ReplayNodeOptions<Out>;
   readonly #followed = new Map<string, FollowedLog>();
-  /** Positions of the initial cursor in logs that are not followed yet. */
-  readonly #resumed = new Map<string, CursorPosition>();
+  readonly #parked: ParkedLogs;
   readonly #order: LogOrder;
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false, { equals: () => false });
@@ -61,11 +60,12 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #starts: LogStarts | undefined;
   #awaitsUnoffered: boolean;
   #misbehaved = 0;
-  /** Whether a log is not followed because of {@link LOGS_MAX}. */
+  /** Whether a log is not followed because of a limit. */
   #isFull = false;
   /** Whether the queues have their awaited ends. */
   #knowsEnds = false;
-  #hasReportedFull = false;
+  /** The highest limit that an alert has named. */
+  #reportedLimit = 0;
 
   constructor(options: ReplayNodeOptions<Out>) {
     const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
@@ -78,11 +78,6 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     super({ definition, queue: merge, budget, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;
-    for (const position of begin.kind === 'cursor' ? begin.cursor.positions : []) {
-      const key = keyOf(position);
-      if (position.isOver === true) this.#ended.add(key, position);
-      else this.#resumed.set(key, position);
-    }
     this.#caughtUp = watchCondition({
       watch: this.#marks,
       check: () => this.#marks.value,
@@ -105,6 +100,12 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     });
     const onStalled = ({ why }: LogSource): void => options.log.alert(OUT_OF_ORDER, definition.name, why);
     this.#order = new LogOrder({ scope, replicas: this.replicas, merge, onStalled });
+    const logs = { order: this.#order, followed: this.#followed, ended: this.#ended };
+    this.#parked = new ParkedLogs({ ...logs, replicas: this.replicas });
+    for (const position of begin.kind === 'cursor' ? begin.cursor.positions : []) {
+      if (position.isOver === true) this.#ended.add(keyOf(position), position);
+      else this.#parked.set({ position, isResumed: true, isCaughtUp: false, isNew: false });
+    }
     scope.onClose(this.replicas.changes.subscribe(() => this.#evaluate()));
     this.#awaitsUnoffered = options.unofferedWaitMs > 0;
     if (this.#awaitsUnoffered && Number.isFinite(options.unofferedWaitMs))
@@ -125,13 +126,18 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   get cursor(): Cursor {
     const followed = Array.from(this.#followed.values(), ({ queue }) => positionOf(queue));
-    const positions = [...this.#ended.positions, ...followed, ...this.#resumed.values()];
+    const positions = [
+      ...this.#ended.positions,
+      ...followed,
+      ...this.#parked.all.map(({ position }) => position),
+    ];
     // Programs may edit a cursor.
     return { version: 1, stream: this.stream, positions: positions.map((position) => ({ ...position })) };
   }
 
   get sources(): readonly ReplaySource[] {
-    return Array.from(this.#followed.values(), ({ source, queue }) => ({
+    if (this.#starts === undefined) return [];
+    const followed = Array.from(this.#followed.values(), ({ source, queue }) => ({
       producer: queue.identity.producer,
       log: queue.identity.log,
       next: source.position,
@@ -139,6 +145,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       from: source.from,
       state: source.why,
     }));
+    return [...followed, ...this.#parked.sources];
   }
 
   get stats(): ReplayStats {
@@ -186,7 +193,9 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       ticketRefusal: this.replicas.ticketRefusal,
       sources: this.sources,
     });
-    const problem = this.#merge.error?.message ?? (this.#isFull ? FULL : undefined);
+    // The producer of an omitted log may have left, but the next one would be omitted, too.
+    const limit = this.#reportedLimit > 0 ? this.#reachedLimit : undefined;
+    const problem = this.#merge.error?.message ?? (limit === undefined ? undefined : fullText(limit));
     return problem === undefined ? why : { ...why, isOnline: false, text: problem };
   }
 
@@ -205,19 +214,23 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #evaluate(): void {
     if (this.#options.scope.isClosing) return;
     this.#releaseEnded();
-    const known = this.#followed.size;
-    if (this.#starts === undefined && this.#mayBegin()) this.#begin();
-    if (this.#starts === undefined) return;
-    this.#isFull = false;
-    this.#resume();
+    if (this.#starts === undefined && !this.#mayBegin()) return;
     const offered = this.replicas.offersByKey();
+    const active = this.#parked.activeProducers(offered);
+    for (const log of this.#parked.parkExcept(active)) this.#unfollow(log);
+    this.#isFull = false;
+    let known = this.#followed.size;
+    if (this.#starts === undefined) this.#starts = this.#begin(offered, active);
+    else if (this.#resume(active)) {
+      // A new log of a producer must find the parked ones as earlier logs.
+      this.#orderAdded(known);
+      known = this.#followed.size;
+    }
     for (const [key, offers] of offered) {
       const ended = this.#ended.get(key);
       if (!this.#isKnown(key)) this.#add(offers, this.#starts.ofLater(offers, this.#marks.value));
-      else if (ended !== undefined && this.replicas.continues(ended, ended.next)) {
-        this.#follow(ended, false);
-        if (this.#followed.has(key)) this.#ended.delete(key);
-      }
+      else if (ended !== undefined && this.replicas.continues(ended, ended.next) && this.#open(ended))
+        this.#ended.delete(key);
     }
     this.#ended.prune(offered, this.replicas.answered === this.replicas.all.length);
     this.#orderAdded(known);
@@ -237,13 +250,14 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     return replicas.answered >= minReplicas && !offered.some((offers) => mayBeginEarlier(begin, offers));
   }
 
-  #begin(): void {
+  #begin(offered: ReadonlyMap<string, LogOffer[]>, active: ReadonlySet<PeerId>): LogStarts {
     const { scope, discovery, settings } = this.#options;
     const starts = new LogStarts(scope.runtime, settings.begin, discovery.wallNow());
-    this.#starts = starts;
-    this.#resume();
-    for (const [key, offers] of this.replicas.offersByKey())
-      if (!this.#isKnown(key)) this.#add(offers, starts.ofKnown(offers));
+    for (const log of this.#parked.all)
+      if (offered.has(keyOf(log.position))) this.#parked.set({ ...log, isResumed: false });
+    this.#resume(active);
+    for (const [key, offers] of offered) if (!this.#isKnown(key)) this.#add(offers, starts.ofKnown(offers));
+    return starts;
   }
 
   /** Follows an offered log. One that only mirrors have, without any data, counts as ended. Otherwise a later cursor would wait for it. */
@@ -251,49 +265,66 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const { producer, log } = offers[0] as LogOffer;
     if (start > 0 && offers.every(({ isOwn, first, next }) => !isOwn && first === next && next <= start))
       this.#ended.add(keyOf({ producer, log }), { producer, log, next: start, isOver: true });
-    else this.#follow({ producer, log, next: start }, false);
+    else this.#open({ producer, log, next: start });
   }
 
-  /** Follows the logs of the initial cursor, as far as there is room. */
-  #resume(): void {
-    for (const [key, position] of this.#resumed) {
-      this.#follow(position, this.replicas.offersOf(position.producer, position.log).length === 0);
-      if (this.#followed.has(key)) this.#resumed.delete(key);
+  /** Follows a log that is neither followed nor parked. Returns false if there is no room. */
+  #open(position: CursorPosition): boolean {
+    if (this.#reachedLimit !== undefined) return this.#omit();
+    const isNew = this.#starts?.isLate === true && newFromOf(this.#offersOf(position)) <= position.next;
+    this.#follow({ position, isResumed: false, isCaughtUp: false, isNew });
+    return true;
+  }
+
+  /** Follows the parked logs of active producers, as far as there is room. Returns whether there are any. */
+  #resume(active: ReadonlySet<PeerId>): boolean {
+    const logs = this.#parked.of(active);
+    const room = FOLLOWED_MAX - this.#followed.size;
+    for (const log of logs.slice(0, room)) {
+      this.#parked.delete(log);
+      this.#follow(log);
     }
+    if (logs.length > room) this.#omit();
+    return logs.length > 0;
   }
 
-  /** Stops following the logs whose end the readers have received, so that they do not count towards {@link LOGS_MAX}. */
+  /** Stops following the logs whose end the readers have received, so that they do not count towards the limits. */
   #releaseEnded(): void {
     for (const [key, { queue, source }] of this.#followed) {
       if (!queue.isOver || !queue.isCaughtUp || !source.isOver || queue.queuedBytes > 0) continue;
       if (this.#order.isAwaited({ queue, source })) continue;
-      this.#followed.delete(key);
       this.#ended.add(key, positionOf(queue));
-      this.#options.scope.spawn('close a source', () => source.close());
+      this.#unfollow({ queue, source });
     }
+  }
+
+  #unfollow({ source }: Followed): void {
+    this.#followed.delete(keyOf(source.identity));
+    this.#options.scope.spawn('close a source', () => source.close());
   }
 
   #isKnown(key: string): boolean {
-    return this.#followed.has(key) || this.#resumed.has(key) || this.#ended.has(key);
+    return this.#followed.has(key) || this.#parked.has(key) || this.#ended.has(key);
   }
 
-  #follow({ producer, log, next: start, last }: CursorPosition, isResumed: boolean): void {
+  #follow(initial: ParkedLog): void {
     const { scope, settings, reach, definition, onMisbehaviour } = this.#options;
-    if (this.#followed.size >= LOGS_MAX) {
-      this.#reportFull();
-      return;
-    }
+    const { position, isResumed, isCaughtUp, awaitedEnd } = initial;
+    const { producer, log, next: start, last } = position;
     const identity = { stream: definition.id, producer, log };
     const own = scope.child(`log ${shortId(producer)} ${log}`);
     const { maxBuffer, maxBusyMs, backoff } = settings;
     const from = { identity, start, lastMs: last?.[1] };
     const queue = new LogQueue(this.#merge, { ...from, bufferBytes: maxBuffer, signal: own.signal });
+    queue.isCaughtUp = isCaughtUp;
+    queue.awaitedEnd = awaitedEnd;
     const source = new LogSource({
       ...from,
       scope: own,
       reach,
       replicas: this.replicas,
       isResumed,
+      isCaughtUp,
       maxBusyMs,
       sink: queue,
       backoff,
@@ -302,8 +333,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         onMisbehaviour(peer, error);
       },
     });
-    const isNew = this.#starts?.isLate === true && newFromOf(this.#offersOf(identity)) <= start;
-    this.#followed.set(keyOf({ producer, log }), { queue, source, isNew });
+    this.#followed.set(keyOf(position), { queue, source, initial });
   }
 
   /** Orders the followed logs after the first `known` ones. */
@@ -312,16 +342,27 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     this.#order.add(all.slice(known), all.slice(0, known));
   }
 
-  #reportFull(): void {
+  /** The limit that leaves no room for a new log, if there is one. */
+  get #reachedLimit(): number | undefined {
+    if (this.#followed.size + this.#parked.size >= LOGS_MAX) return LOGS_MAX;
+    return this.#followed.size >= FOLLOWED_MAX ? FOLLOWED_MAX : undefined;
+  }
+
+  #omit(): false {
+    const limit = this.#reachedLimit ?? 0;
     this.#isFull = true;
-    if (!this.#hasReportedFull) this.#options.log.alert('a replay of "%s" %s', this.name, FULL);
-    this.#hasReportedFull = true;
+    if (limit > this.#reportedLimit)
+      this.#options.log.alert('a replay of "%s" %s', this.name, fullText(limit));
+    this.#reportedLimit = Math.max(limit, this.#reportedLimit);
+    return false;
   }
 
   /** Returns true once: when the readers have read everything that was retained when the replay began. */
   #takeMark(): boolean {
     if (this.#marks.value || this.#marks.isClosed || this.#isFull || !this.#haveAllAnswered()) return false;
-    for (const { queue, isNew } of this.#followed.values()) if (!isNew && this.#awaits(queue)) return false;
+    for (const { queue, initial } of this.#followed.values())
+      if (!initial.isNew && this.#awaits(queue)) return false;
+    if (this.#awaitsUnoffered && this.#parked.all.some((log) => !log.isNew && !log.isCaughtUp)) return false;
     this.#marks.set(true);
     return true;
   }

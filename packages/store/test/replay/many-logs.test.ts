@@ -7,7 +7,7 @@ import { dataIn, inWorld, restart, startNodes, takeToMark, takeUntil } from '../
 
 const Numbers = stream<number>('numbers');
 
-it('a replay reports that it ignores a log because it follows too many', () =>
+it('a replay reports that it ignores a log because it has too many', () =>
   inWorld({ seed: 1 }, async (world) => {
     const alerts: string[] = [];
     setLogSink(({ message }) => void alerts.push(message));
@@ -15,7 +15,7 @@ it('a replay reports that it ignores a log because it follows too many', () =>
     const { node } = await startNodes(world, 'node');
     await node.store.retain(Numbers, { storage: memory() });
     await node.streams.producer(Numbers).send(1);
-    const positions = Array.from({ length: 4_096 }, (_, index) => ({
+    const positions = Array.from({ length: 12_288 }, (_, index) => ({
       producer: 'ab'.repeat(32),
       log: index.toString(16).padStart(16, '0'),
       next: 1,
@@ -23,8 +23,8 @@ it('a replay reports that it ignores a log because it follows too many', () =>
     const from = { version: 1, stream: Numbers.id, positions } as unknown as Cursor;
     const replay = node.store.replay(Numbers, { from });
     await world.until(() => alerts.length > 0, { withinMs: 1_000 });
-    expect(alerts).toEqual([expect.stringContaining('limit of 4096 logs')]);
-    expect(replay.why().text).toContain('limit of 4096 logs');
+    expect(alerts).toEqual([expect.stringContaining('limit of 12288 logs')]);
+    expect(replay.why().text).toContain('limit of 12288 logs');
   }));
 
 /** Positions in logs of a producer that is offline. */
@@ -62,7 +62,7 @@ it('a log that has ended makes room for the next log of its producer', () =>
     const { reader, producer } = await startNodes(world, 'reader', 'producer');
     await producer.store.retain(Numbers, { storage: memory() });
     await producer.streams.producer(Numbers).send(1);
-    const replay = reader.store.replay(Numbers, { from: cursorOf(positionsOf(4_095, false)) });
+    const replay = reader.store.replay(Numbers, { from: cursorOf(positionsOf(12_287, false)) });
     await takeUntil(replay, ({ type }) => type === 'datum');
     const again = await restart(producer, reader);
     await again.store.retain(Numbers, { storage: memory() });

@@ -95,3 +95,24 @@ it('snapshots are not compared if only one node has seen the end of a log, which
   const running = ended.map((position) => ({ ...position, isOver: false }));
   expect([isSamePlace(ended, ended), isSamePlace(ended, running)]).toEqual([true, false]);
 });
+
+it('a view at its limit of logs applies the data of the last producer, and another node restores its snapshot', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node, other } = await startNodes(world, 'node', 'other');
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).send(7);
+    const departed = endedLogs(12_287).map(({ log }) => ({
+      producer: log.repeat(4),
+      log,
+      next: 2,
+      isOver: false,
+    }));
+    const storage = await storageWith([...endedLogs(4_096), ...(departed as never[])]);
+    const view = node.store.view(Numbers, { ...sum, storage });
+    await view.when().caughtUp();
+    const restored = other.store.view(Numbers, sum);
+    await restored.when().caughtUp();
+    expect([restored.state, restored.stats.applied, restored.cursor.positions.length]).toEqual([
+      7, 0, 16_384,
+    ]);
+  }));

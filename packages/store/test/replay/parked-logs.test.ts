@@ -193,17 +193,30 @@ it('a replay delivers the data of a new producer after 5,000 others have left', 
     expect(replay.cursor.positions).toHaveLength(5_001);
   }));
 
-it('a replay names its limit after the producer whose log it has omitted has left', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    onTestFinished(setLogSink(() => {}));
-    const { reader, producer } = await startNodes(world, 'reader', 'producer');
-    await produce(producer, new LogDisk(), [1]);
-    const replay = reader.store.replay(Numbers, { from: cursorOfDeparted(12_288) });
-    await world.sleep(1_000);
-    producer.host.crash();
-    await world.sleep(30_000);
-    expect(replay.why().text).toContain('has reached its limit');
-  }));
+it.each([4_096, 12_288])(
+  'a replay names its limit of %d logs after the omitted producer has left',
+  async (limit) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      onTestFinished(setLogSink(() => {}));
+      const { reader, producer, refusing } = await startNodes(world, 'reader', 'producer', 'refusing');
+      await refusing.store.retain(Numbers, { storage: memory(), acceptIf: () => false });
+      await produce(producer, new LogDisk(), [1]);
+      const departed = cursorOfDeparted(limit);
+      // The logs of a replica are not parked.
+      const followed = departed.positions.map((position) => ({
+        ...position,
+        producer: refusing.transport.local.peerId,
+        log: position.producer.slice(-16),
+      }));
+      const from = limit === 4_096 ? ({ ...departed, positions: followed } as unknown as Cursor) : departed;
+      const replay = reader.store.replay(Numbers, { from });
+      await world.sleep(1_000);
+      producer.host.crash();
+      await world.sleep(30_000);
+      expect(replay.why().text).toContain(`limit of ${limit} logs`);
+    });
+  },
+);
 
 it('a replay at its limit of logs continues a parked one', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -69,6 +69,10 @@ export class LogSource {
     return this.#delivery.position;
   }
 
+  get lastMs(): number | undefined {
+    return this.#delivery.lastMs;
+  }
+
   get isCaughtUp(): boolean {
     return this.#delivery.isCaughtUp;
   }

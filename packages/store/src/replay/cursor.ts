@@ -61,3 +61,7 @@ function fieldsOf(value: unknown): Record<string, unknown> {
   if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   throw new CursorError('is not an object');
 }
+
+export function copyOfPosition(position: CursorPosition): CursorPosition {
+  return position.last === undefined ? { ...position } : { ...position, last: [...position.last] };
+}

@@ -131,5 +131,8 @@ export class ParkedLogs {
 /** Whether the reader has all that the source has received, and the source has no link or request and waits for an offline producer. */
 function isIdle({ queue, source }: Followed): boolean {
   const isRead = queue.isEmpty && queue.next === source.position && !queue.isOver;
-  return isRead && (source.why === NO_FURTHER_DATA || source.why === NO_REPLICA);
+  // A source discards the time of the last block if its replica has broken the protocol. A new source would trust it again.
+  return (
+    isRead && queue.lastMs === source.lastMs && (source.why === NO_FURTHER_DATA || source.why === NO_REPLICA)
+  );
 }

@@ -14,7 +14,7 @@ import { endOf, newFromOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
 import { keyOf } from '../log/log-key.ts';
 import type { LogOffer } from '../wire/messages.ts';
-import type { Cursor, CursorPosition } from './cursor.ts';
+import { type Cursor, type CursorPosition, copyOfPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
 import { type Followed, LogOrder } from './log-order.ts';
 import { LogStarts, mayBeginEarlier } from './log-starts.ts';
@@ -132,7 +132,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       ...this.#parked.all.map(({ position }) => position),
     ];
     // Programs may edit a cursor.
-    return { version: 1, stream: this.stream, positions: positions.map((position) => ({ ...position })) };
+    return { version: 1, stream: this.stream, positions: positions.map(copyOfPosition) };
   }
 
   get sources(): readonly ReplaySource[] {
@@ -219,13 +219,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const active = this.#parked.activeProducers(offered);
     for (const log of this.#parked.parkExcept(active)) this.#unfollow(log);
     this.#isFull = false;
-    let known = this.#followed.size;
-    if (this.#starts === undefined) this.#starts = this.#begin(offered, active);
-    else if (this.#resume(active)) {
-      // A new log of a producer must find the parked ones as earlier logs.
-      this.#orderAdded(known);
-      known = this.#followed.size;
-    }
+    // Parked logs were in order already, and count as earlier logs. Sorting them again would put those without an offer first.
+    if (this.#starts !== undefined) for (const source of this.#resume(active)) source.start();
+    const known = this.#followed.size;
+    this.#starts ??= this.#begin(offered, active);
     for (const [key, offers] of offered) {
       const ended = this.#ended.get(key);
       if (!this.#isKnown(key)) this.#add(offers, this.#starts.ofLater(offers, this.#marks.value));
@@ -276,16 +273,16 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     return true;
   }
 
-  /** Follows the parked logs of active producers, as far as there is room. Returns whether there are any. */
-  #resume(active: ReadonlySet<PeerId>): boolean {
+  /** Follows the parked logs of active producers, as far as there is room. Returns their sources. */
+  #resume(active: ReadonlySet<PeerId>): LogSource[] {
     const logs = this.#parked.of(active);
     const room = FOLLOWED_MAX - this.#followed.size;
-    for (const log of logs.slice(0, room)) {
+    const sources = logs.slice(0, room).map((log) => {
       this.#parked.delete(log);
-      this.#follow(log);
-    }
+      return this.#follow(log);
+    });
     if (logs.length > room) this.#omit();
-    return logs.length > 0;
+    return sources;
   }
 
   /** Stops following the logs whose end the readers have received, so that they do not count towards the limits. */
@@ -307,7 +304,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     return this.#followed.has(key) || this.#parked.has(key) || this.#ended.has(key);
   }
 
-  #follow(initial: ParkedLog): void {
+  #follow(initial: ParkedLog): LogSource {
     const { scope, settings, reach, definition, onMisbehaviour } = this.#options;
     const { position, isResumed, isCaughtUp, awaitedEnd } = initial;
     const { producer, log, next: start, last } = position;
@@ -334,6 +331,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       },
     });
     this.#followed.set(keyOf(position), { queue, source, initial });
+    return source;
   }
 
   /** Orders the followed logs after the first `known` ones. */

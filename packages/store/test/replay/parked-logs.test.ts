@@ -1,3 +1,4 @@
+import { createDiscovery } from '@mosaik/discovery';
 import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
@@ -5,6 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { LogSource } from '../../src/fetch/log-source.ts';
 import { type Cursor, LogReplacedError, memory, OffsetAheadError, type Replay } from '../../src/index.ts';
 import { MemoryLogState } from '../../src/memory/memory-log.ts';
+import { encodeOpened, encodeReached, encodeTime } from '../../src/wire/messages.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import {
   addressOf,
@@ -18,6 +20,7 @@ import {
   takeToMark,
   takeUntil,
 } from '../support/cluster.ts';
+import { lie } from '../support/liar.ts';
 
 const Numbers = stream<number>('numbers');
 const sum = {
@@ -251,4 +254,88 @@ it('a view closes the sources of producers that have left, and restores their po
     await produce(await restart(producers[0] as Node, reader), disk, [100]);
     await restored.when().caughtUp();
     expect([restored.state, restored.stats.applied, restored.stats.gaps]).toEqual([110, 1, 0]);
+  }));
+
+it('a new log waits for three parked logs of its producer, although the mirror of the last one returns later', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startNodes(world, 'reader', 'producer', 'early', 'late');
+    const logs: [key: string, log: MemoryLogState][] = [];
+    for (let [node, first] = [nodes.producer, 10]; first <= 40; first += 10) {
+      const disk = new LogDisk();
+      await produce(node, disk, [first, first + 1]);
+      await world.sleep(1_000);
+      logs.push(...disk.logs);
+      node = await restart(node, nodes.reader);
+    }
+    const copiesOf = (...places: number[]): LogDisk => {
+      const disk = new LogDisk();
+      for (const [key, log] of logs.filter((_, place) => places.includes(place))) {
+        const copy = new MemoryLogState(log.identity, false);
+        for (const block of log.read(0, 1e6)) copy.append(block);
+        disk.logs.set(key, copy);
+      }
+      return disk;
+    };
+    nodes.producer.host.crash();
+    await world.sleep(60_000);
+    await produce(nodes.reader, new LogDisk(), []);
+    const positions = logs
+      .slice(0, 3)
+      .map(([, { identity }]) => ({ producer: identity.producer, log: identity.log, next: 1 }));
+    const read = readAll(
+      nodes.reader.store.replay(Numbers, { from: { version: 1, stream: Numbers.id, positions } }),
+    );
+    await world.sleep(60_000);
+    await mirrorOn(nodes.early, copiesOf(0, 1, 3));
+    await world.sleep(1);
+    await mirrorOn(nodes.late, copiesOf(2));
+    await world.sleep(20_000);
+    expect(read.filter((datum) => datum !== 'caughtUp').slice(-3)).toEqual([31, 40, 41]);
+  }));
+
+it('a replay does not trust the time of a block from a mirror that has broken the protocol, also after its producer was away', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { reader, producer } = await startNodes(world, 'reader', 'producer');
+    const disk = new LogDisk();
+    await produce(producer, disk, [1, 2]);
+    const read = readAll(reader.store.replay(Numbers));
+    await world.sleep(2_000);
+    world.faults.partition([reader.host], [producer.host]);
+    await world.sleep(20_000);
+    await producer.streams.producer(Numbers).send(3);
+    producer.host.crash();
+    await world.sleep(40_000);
+    world.faults.clear();
+    const [log] = [...disk.logs.values()] as [MemoryLogState];
+    const blocks = log.read(2, 1e6).map(({ bytes }) => bytes);
+    const host = world.host('liar');
+    const transport = host.transport();
+    const discovery = await createDiscovery({ transport, bootstrap: [addressOf(reader.host)] });
+    lie({ transport, discovery }, Numbers.id, {
+      offers: () => [
+        { ...log.identity, first: 0, next: 3, bytes: 9, newestMs: 1, isOwn: false, since: undefined },
+      ],
+      async read(link) {
+        for (const message of [
+          encodeOpened({ first: 0, next: 3 }),
+          encodeTime(1_000),
+          ...blocks,
+          encodeReached(70),
+        ])
+          await link.sendEncoded(message);
+      },
+    });
+    await world.sleep(15_000);
+    host.crash();
+    await world.sleep(120_000);
+    await produce(await restart(producer, reader), disk, [4]);
+    await world.sleep(20_000);
+    expect(read).toEqual([1, 2, 'caughtUp', 3, 4]);
+  }));
+
+it('a program can edit the position of a parked log in a cursor without an effect on the replay', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { replay, cursor } = await readAndPark(world);
+    Object.assign(replay.cursor.positions[0]?.last as object, [0, 0]);
+    expect(replay.cursor).toEqual(cursor);
   }));

@@ -27,6 +27,12 @@ export const UNUSED_CRYPTO: readonly UnusedCode[] = [
     reason: ED25519_ONLY,
   },
   {
+    module: 'multiformats/dist/src/hashes/sha2-browser.js',
+    replacement: 'export const sha256 = { code: 0x12 };',
+    onlyInBrowsers: true,
+    reason: 'the peer id of an Ed25519 key contains the key, and not its hash',
+  },
+  {
     module: '@noble/curves/abstract/modular.js',
     names: ['FpSqrt', 'tonelliShanks'],
     onlyInBrowsers: true,

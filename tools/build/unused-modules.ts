@@ -304,6 +304,14 @@ export const UNUSED: readonly UnusedCode[] = [
     reason: 'libp2p creates CIDs only to read the multihash of a key',
   },
   {
+    module: 'protons-runtime/dist/src/utils/utf8.js',
+    replacement: `export const length = (text) => new TextEncoder().encode(text).length;
+      export const read = (bytes, start, end) => new TextDecoder().decode(bytes.subarray(start, end));
+      export const write = (text, bytes, offset) => new TextEncoder().encodeInto(text, bytes.subarray(offset)).written;`,
+    onlyInBrowsers: true,
+    reason: 'browsers have their own encoder for UTF-8',
+  },
+  {
     module: 'protons-runtime/dist/src/utils/longbits.js',
     names: ['toNumber', 'toBigInt', 'toString', 'zzEncode', 'zzDecode', 'fromBigInt', 'from'],
     onlyInBrowsers: true,

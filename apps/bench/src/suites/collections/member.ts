@@ -4,7 +4,7 @@ import { createCollections, map } from '@mosaik/collections';
 import { createGroups } from '@mosaik/groups';
 import { sqlite } from '@mosaik/groups/sqlite';
 import { reportReady } from '../../child.ts';
-import { pipelined } from '../../in-flight.ts';
+import { atRate, pipelined } from '../../in-flight.ts';
 import { startMosaikNode } from '../../mosaik-node.ts';
 import { keyOf } from '../groups/contender.ts';
 import { TEXT } from './text.ts';
@@ -29,6 +29,7 @@ reportReady(address, {
     const text = Buffer.alloc(valueBytes, TEXT).toString();
     return pipelined(writes, inFlight, (index) => values.set(keyOf(index), text));
   },
+  atRate: (perSecond, seconds) => atRate(perSecond, seconds, (index) => values.set(keyOf(index), TEXT)),
   /** Reads the map `count` times. Returns the total time in seconds. */
   async reads(count) {
     const keys = Array.from({ length: count }, (_, index) => keyOf(index));

@@ -10,6 +10,7 @@ import { largeMapNames, measureLargeMap } from './large-map.ts';
 import { largeValuesNames, measureLargeValues } from './large-values.ts';
 import { measureReaders, readersNames } from './readers.ts';
 import { TEXT } from './text.ts';
+import { measureWriteTail, TAIL_RESULT } from './write-tail.ts';
 
 /** Pending writes or reads. */
 const IN_FLIGHT = 1_024;
@@ -26,10 +27,11 @@ export const collectionsSuite: Suite = {
   name: 'collections',
   about:
     'durable writes to a map compared with etcd, reads compared with Redis, a map with a million entries, and one with many readers',
-  results: [WRITE_RESULT, READ_RESULT, ...largeValuesNames, ...largeMapNames, ...readersNames],
-  extras: [...largeValuesNames, ...largeMapNames, ...readersNames],
+  results: [WRITE_RESULT, READ_RESULT, TAIL_RESULT, ...largeValuesNames, ...largeMapNames, ...readersNames],
+  extras: [TAIL_RESULT, ...largeValuesNames, ...largeMapNames, ...readersNames],
   async run(context) {
     if (context.wants(WRITE_RESULT, READ_RESULT)) await measureSmallMap(context);
+    await context.measure([TAIL_RESULT], () => measureWriteTail(context));
     await measureLargeValues(context);
     await context.measure(largeMapNames, () => measureLargeMap(context));
     await context.measure(readersNames, () => measureReaders(context));

@@ -15,12 +15,9 @@ export async function measureWriteTail(context: SuiteContext): Promise<Result[]>
   context.progress(TAIL_RESULT);
   const program = new URL('./member.ts', import.meta.url);
   await using ours = await startMosaikContender({ storage: 'sqlite', program });
-  const take = async (side: GroupContender): Promise<number> =>
+  const take = async (side: GroupContender): Promise<number | undefined> =>
     percentile(await side.at('leader').atRate(WRITES_PER_SECOND, RUN_SECONDS), 0.99);
-  const runs = await inTurns<GroupContender>(
-    { ours, peer: undefined },
-    { runs: context.runs, take, warmUp: take },
-  );
+  const runs = await inTurns({ ours, peer: undefined }, { runs: context.runs, take, warmUp: take });
   return [
     resultOf(
       { name: TAIL_RESULT, unit: 'ms', peerName: 'the target', isTime: true },

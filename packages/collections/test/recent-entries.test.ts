@@ -1,5 +1,5 @@
 import { collectGarbage } from '@mosaik/testing/memory';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { CACHES_BYTES_MAX } from '../src/state/cache-account.ts';
 import { RecentEntries } from '../src/state/recent-entries.ts';
 import type { StoredEntry } from '../src/state/records.ts';
@@ -13,6 +13,13 @@ beforeEach(collectGarbage);
 function cacheWith(count: number, size: number, isText = true): RecentEntries {
   const cache = new RecentEntries();
   for (const key of keysOf(count)) cache.add(entryOf(key, size, isText), key);
+  return cache;
+}
+
+/** A cache in a hot function may survive a garbage collection after its test, and would then count for the shared limit. */
+function clearedAfterTest(): RecentEntries {
+  const cache = new RecentEntries();
+  onTestFinished(() => cache.onPageReplaced(CACHES_BYTES_MAX));
   return cache;
 }
 
@@ -65,7 +72,7 @@ it('deleted entries take no room in the cache of recent entries', () => {
 it('the cache of recent entries keeps finding keys if their strings need slightly more than its memory', () => {
   const [size, rounds] = [10_000, 10];
   const keys = keysOf(Math.round((1.06 * CACHES_BYTES_MAX) / (2 * size)));
-  const cache = new RecentEntries();
+  const cache = clearedAfterTest();
   let misses = 0;
   for (const _ of keysOf(rounds))
     for (const key of keys) {
@@ -77,7 +84,7 @@ it('the cache of recent entries keeps finding keys if their strings need slightl
 });
 
 it('the cache of recent entries soon accepts other keys after large strings have filled it', () => {
-  const cache = new RecentEntries();
+  const cache = clearedAfterTest();
   const read = (key: number): boolean => {
     const isFound = cache.get(key) !== undefined;
     if (!isFound) cache.add(entryOf(key, 500_000), key);

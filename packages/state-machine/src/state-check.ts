@@ -1,6 +1,6 @@
 import { EncodeError, requireRestorable } from '@mosaik/primitives';
 import { StateNotRestorableError } from './errors.ts';
-import { type CapturedPiece, capturePieces, encodeWhole, LiveChunks } from './state-pieces.ts';
+import { capturePieces, encodeWhole, LiveChunks } from './state-pieces.ts';
 import { ValueCounter } from './value-counter.ts';
 
 /** Number of values that can be checked after the start, when most mistakes appear: about 20 ms in total. */
@@ -44,16 +44,19 @@ export class StateCheck {
    */
   encode(state: object): Iterable<Uint8Array> {
     const counter = new ValueCounter();
-    if (counter.isLarge(state)) return new LiveChunks(this.#capturePieces(state, counter));
+    if (counter.isLarge(state)) {
+      const { pieces, finalCheck } = capturePieces(state, counter);
+      return new LiveChunks(this.#withPath(state, pieces), this.#withPath(state, finalCheck));
+    }
     this.require(state);
     return encodeWhole(state);
   }
 
-  *#capturePieces(state: object, counter: ValueCounter): Generator<CapturedPiece, void, void> {
+  *#withPath<Step>(state: object, steps: Iterable<Step>): Generator<Step, void, void> {
     try {
-      yield* capturePieces(state, counter);
+      yield* steps;
     } catch (thrown) {
-      // Throws an error with the path of the invalid value.
+      // Throws an error with the path of the invalid value, unless a command has removed it in the meantime.
       this.require(state);
       throw this.#errorFor(thrown);
     }

@@ -4,7 +4,7 @@ import {
   EncodeError,
   freeMemory,
   itemsIn,
-  RestorableParts,
+  StateWriter,
 } from '@mosaik/primitives';
 import { type Container, DEPTH_MAX, isContainer, PIECE_VALUES, ValueCounter } from './value-counter.ts';
 
@@ -16,7 +16,7 @@ export const NO_LIMITS: DecodeOptions = {
 };
 /** The keys of a state come from commands, so one that had no snapshot would let any client stop all members. */
 export const STATE_LIMITS: DecodeOptions = { ...NO_LIMITS, allowsAnyKey: true };
-const { encode, encodeInto } = cborEncoder(STATE_LIMITS);
+const { encode } = cborEncoder(STATE_LIMITS);
 
 /** Maximum size of the CBOR in a chunk, in bytes. A piece with a large string or byte array has several chunks. */
 const CHUNK_BYTES = 1024 * 1024;
@@ -26,8 +26,6 @@ const SMALL_KEY_VALUES = 8;
 const TYPED_PART_BYTES = 4 * CHUNK_BYTES;
 /** Smaller encodings may share their memory with others. */
 const FREED_BYTES_MIN = 1024;
-/** Maximum size of the pieces that are encoded in the same memory. The encoder keeps that memory until it gets another one. */
-const REUSED_BYTES_MAX = 2 * CHUNK_BYTES;
 
 /*
  * A small state is one CBOR item. A large one is a sequence of pieces, each of which is a CBOR array:
@@ -47,6 +45,8 @@ export const TYPED = 3;
 export const TYPED_PART = 4;
 export const PIECE_ENDS = 0;
 export const PIECE_CONTINUES = 1;
+/** The CBOR before the content of a piece. */
+const ADD_HEAD = Uint8Array.of(0x82, ADD);
 
 /** Stands for all types of typed arrays, which have the same methods. */
 export type TypedArray = Uint8Array;
@@ -68,13 +68,17 @@ export interface CapturedPiece {
 /** The chunks of a large state. The state is read together with `pieces`, and must not change before the last one. */
 export class LiveChunks implements Iterable<Uint8Array> {
   readonly pieces: Iterable<CapturedPiece>;
+  /** Runs after the last chunk, when the state may have changed again. If it throws, the chunks are invalid. */
+  readonly finalCheck: Iterable<void>;
 
-  constructor(pieces: Iterable<CapturedPiece>) {
+  constructor(pieces: Iterable<CapturedPiece>, finalCheck: Iterable<void> = []) {
     this.pieces = pieces;
+    this.finalCheck = finalCheck;
   }
 
   *[Symbol.iterator](): Iterator<Uint8Array> {
     for (const { chunks } of this.pieces) yield* chunks;
+    for (const _ of this.finalCheck);
   }
 }
 
@@ -87,86 +91,36 @@ export function encodeWhole(state: object): readonly Uint8Array[] {
  * Captures a large state in pieces.
  *
  * @param counter the counter that has found the state to be large.
- * @throws {EncodeError} when it contains something that would not be restored exactly. The error of `requireRestorable` contains the path.
+ * @throws {EncodeError} from the result, when the state contains something that would not be restored exactly. The error of
+ * `requireRestorable` contains the path.
  */
-export function capturePieces(
-  state: object,
-  counter: ValueCounter = new ValueCounter(),
-): Generator<CapturedPiece, void, void> {
-  const [check, encoder] = [new RestorableParts(), new PieceEncoder()];
-  return piecesOf(state, { key: null, depth: 0, check, counter, encoder });
+export function capturePieces(state: object, counter: ValueCounter = new ValueCounter()): LiveChunks {
+  const writer = new StateWriter(counter, PIECE_VALUES);
+  return new LiveChunks(piecesOf(state, { key: null, depth: 0, counter, writer }), writer.requireDistinct());
 }
 
-/**
- * Encodes the pieces of one state in the same memory. New memory would grow in ten steps for each piece. During a full garbage collection of a
- * large heap, each such allocation takes up to 10 ms.
- */
-class PieceEncoder {
-  #memory: Uint8Array = new Uint8Array(0);
+function encodeNow(piece: StatePiece, effort: number): CapturedPiece {
+  const encoded = encode(piece);
+  const chunks = chunksOf(encoded);
+  if (encoded.length >= FREED_BYTES_MIN) freeMemory(encoded);
+  return { chunks, effort };
+}
 
-  now(piece: StatePiece, effort: number): CapturedPiece {
-    return { chunks: [...this.later(() => piece)], effort };
-  }
-
-  *later(create: () => StatePiece): Generator<Uint8Array, void, void> {
-    const piece = create();
-    const end = encodeInto(piece, this.#memory, 0);
-    if (end !== undefined) {
-      // Another piece may use the memory before all chunks are read.
-      yield* [...chunksOf(this.#memory.subarray(0, end))];
-      return;
-    }
-    const encoded = encode(piece);
-    if (encoded.length <= REUSED_BYTES_MAX) this.#memory = new Uint8Array(2 * encoded.length);
-    yield* chunksOf(encoded);
-    if (encoded.length >= FREED_BYTES_MIN) freeMemory(encoded);
-  }
+/** Returns a piece with the items that were added to the writer. */
+function takeItems(writer: StateWriter, hasKeys: boolean): CapturedPiece {
+  const effort = writer.hasObjects ? 1 : writer.size / PIECE_VALUES;
+  const complete = writer.take(ADD_HEAD, hasKeys);
+  return { chunks: { [Symbol.iterator]: () => chunksOf(complete()).values() }, effort };
 }
 
 /** Copies the CBOR of a piece into its chunks. */
-function* chunksOf(encoded: Uint8Array): Generator<Uint8Array, void, void> {
-  const parts = [...split(encoded)];
-  for (const [index, part] of parts.entries()) {
+function chunksOf(encoded: Uint8Array): Uint8Array[] {
+  return [...split(encoded)].map((part, index, parts) => {
     const chunk = new Uint8Array(1 + part.length);
     chunk[0] = index < parts.length - 1 ? PIECE_CONTINUES : PIECE_ENDS;
     chunk.set(part, 1);
-    yield chunk;
-  }
-}
-
-/** The items of a container for the next piece. */
-class PieceContent {
-  /** Undefined for an array or a `Set`. */
-  readonly #keys: unknown[] | undefined;
-  readonly #items: unknown[] = [];
-  #isImmutable = true;
-
-  constructor(container: Container) {
-    this.#keys = Array.isArray(container) || container instanceof Set ? undefined : [];
-  }
-
-  add(key: unknown, item: unknown): void {
-    this.#keys?.push(key);
-    this.#items.push(item);
-    if (isMutable(key) || isMutable(item)) this.#isImmutable = false;
-  }
-
-  /** Strings and numbers cannot change, so commands need not wait until they are encoded. */
-  capture(encoder: PieceEncoder): CapturedPiece {
-    if (!this.#isImmutable) return encoder.now(this.#piece(), 1);
-    return { chunks: encoder.later(() => this.#piece()), effort: this.#items.length / PIECE_VALUES };
-  }
-
-  #piece(): StatePiece {
-    if (this.#keys === undefined) return [ADD, this.#items];
-    const content = new Map<unknown, unknown>();
-    for (const [at, key] of this.#keys.entries()) content.set(key, this.#items[at]);
-    return [ADD, content];
-  }
-}
-
-function isMutable(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
+    return chunk;
+  });
 }
 
 function* split(bytes: Uint8Array): Generator<Uint8Array, void, void> {
@@ -176,60 +130,49 @@ function* split(bytes: Uint8Array): Generator<Uint8Array, void, void> {
 interface ContainerPlace {
   readonly key: unknown;
   readonly depth: number;
-  readonly check: RestorableParts;
   readonly counter: ValueCounter;
-  readonly encoder: PieceEncoder;
+  readonly writer: StateWriter;
 }
 
-function piecesOf(large: object, place: ContainerPlace): Generator<CapturedPiece, void, void> {
-  return isContainer(large) ? piecesOfContainer(large, place) : piecesOfTyped(large as TypedArray, place);
+function* piecesOf(large: object, place: ContainerPlace): Generator<CapturedPiece, void, void> {
+  place.writer.addLarge(large, place.depth);
+  yield* isContainer(large) ? piecesOfContainer(large, place) : piecesOfTyped(large as TypedArray, place.key);
 }
 
-function* piecesOfTyped(
-  array: TypedArray,
-  { key, depth, check, encoder }: ContainerPlace,
-): Generator<CapturedPiece, void, void> {
-  assertRestorable(check.accepts(array, depth));
-  yield encoder.now([TYPED, array.subarray(0, 0), key, array.length], 0);
+function* piecesOfTyped(array: TypedArray, key: unknown): Generator<CapturedPiece, void, void> {
+  yield encodeNow([TYPED, array.subarray(0, 0), key, array.length], 0);
   const length = TYPED_PART_BYTES / array.BYTES_PER_ELEMENT;
   for (let index = 0; index < array.length; index += length)
-    yield encoder.now([TYPED_PART, array.subarray(index, index + length), index], 1);
+    yield encodeNow([TYPED_PART, array.subarray(index, index + length), index], 1);
 }
 
 function* piecesOfContainer(
   container: Container,
   place: ContainerPlace,
 ): Generator<CapturedPiece, void, void> {
-  const { key, depth, check, counter, encoder } = place;
-  assertRestorable(check.acceptsContainer(container, depth));
+  const { key, depth, counter, writer } = place;
+  const hasKeys = !(Array.isArray(container) || container instanceof Set);
+  // In a piece, an item is nested in two containers. Its decoder has the same limit as the state.
+  const itemDepth = Math.max(depth + 1, 2);
   // Finding that an object is large has listed its keys, which may take as long as a full piece.
-  yield encoder.now([OPEN, kindOf(container), key], kindOf(container) === 0 ? 1 : 0);
-  let content = new PieceContent(container);
+  yield encodeNow([OPEN, kindOf(container), key], kindOf(container) === 0 ? 1 : 0);
   let left = PIECE_VALUES;
   for (const [at, item] of itemsOf(container, place)) {
-    assertRestorable(check.accepts(at, depth + 1));
-    const afterKey = counter.budgetAfter(at, left);
-    const after = counter.budgetAfter(item, afterKey > left - SMALL_KEY_VALUES ? left - 1 : afterKey);
-    if (after <= 0 && isMutable(item) && counter.isLarge(item)) {
-      if (left < PIECE_VALUES) yield content.capture(encoder);
-      yield* piecesOf(item, { ...place, key: at, depth: depth + 1 });
-    } else {
-      assertRestorable(check.accepts(item, depth + 1));
-      content.add(at, item);
-      left = after;
-      if (left > 0) continue;
-      yield content.capture(encoder);
-    }
-    content = new PieceContent(container);
+    if (hasKeys) writer.addKey(at, itemDepth);
+    const values = writer.add(item, itemDepth);
+    left = values === undefined ? 0 : budgetAfterKey(at, left, counter) - values;
+    if (left > 0) continue;
+    if (writer.size > 0) yield takeItems(writer, hasKeys);
+    if (values === undefined) yield* piecesOf(item as object, { ...place, key: at, depth: depth + 1 });
     left = PIECE_VALUES;
   }
-  if (left < PIECE_VALUES) yield content.capture(encoder);
-  yield encoder.now([CLOSE], 0);
+  if (writer.size > 0) yield takeItems(writer, hasKeys);
+  yield encodeNow([CLOSE], 0);
 }
 
-function assertRestorable(isRestorable: boolean): void {
-  if (!isRestorable)
-    throw new EncodeError('a part of a large container does not survive encoding; use plain data');
+function budgetAfterKey(key: unknown, budget: number, counter: ValueCounter): number {
+  const left = counter.budgetAfter(key, budget);
+  return left > budget - SMALL_KEY_VALUES ? budget - 1 : left;
 }
 
 function kindOf(container: Container): number {
@@ -246,19 +189,19 @@ function itemsOf(container: Container, place: ContainerPlace): Iterable<KeyedIte
 
 function* otherItemsOf(
   container: Exclude<Container, Map<unknown, unknown>>,
-  { check, counter }: ContainerPlace,
+  { writer, counter }: ContainerPlace,
 ): Generator<KeyedItem, void, void> {
   if (container instanceof Set) {
     for (const item of container) yield [undefined, item];
   } else if (Array.isArray(container)) {
     let index = 0;
     for (const item of itemsIn(container)) {
-      assertRestorable(index++ in container);
+      if (!(index++ in container)) throw new EncodeError('an empty array slot does not survive encoding');
       yield [undefined, item];
     }
   } else {
     for (const name of counter.keysOf(container)) {
-      assertRestorable(check.acceptsProperty(container, name));
+      writer.requireProperty(container, name);
       yield [name, container[name]];
     }
   }

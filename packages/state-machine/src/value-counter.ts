@@ -1,5 +1,5 @@
 /**
- * Approximate number of values in a piece, which takes about 10 ms to check and encode. A string counts as one more value for each
+ * Approximate number of values in a piece, which takes up to 10 ms to check and encode. A string counts as one more value for each
  * 64 characters, and a byte array for each KiB.
  */
 export const PIECE_VALUES = 20_000;
@@ -21,7 +21,8 @@ export class ValueCounter {
 
   /** Returns the keys of an object, including those that are not enumerable. */
   keysOf(object: object): readonly string[] {
-    const keys = this.#keys.get(object) ?? Object.getOwnPropertyNames(object);
+    const keys =
+      (this.#keys.size > 0 ? this.#keys.get(object) : undefined) ?? Object.getOwnPropertyNames(object);
     if (keys.length >= MANY_KEYS) this.#keys.set(object, keys);
     return keys;
   }

@@ -57,13 +57,13 @@ describe('a large state', () => {
             ['array', array],
             ['after', 2],
           ]),
-        ),
+        ).pieces,
       ].map(({ chunks }) => [...chunks]);
       expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThanOrEqual(5);
       const state = (await decodeState(streamOf(pieces.flat()))) as Map<unknown, unknown>;
       expect([...state.keys()]).toEqual(['before', 'array', 'after']);
       expect(isSame(state.get('array'))).toBe(true);
-      expect(isSame(await decodeState(streamOf(new LiveChunks(capturePieces(array)))))).toBe(true);
+      expect(isSame(await decodeState(streamOf(capturePieces(array))))).toBe(true);
     },
   );
 
@@ -79,7 +79,7 @@ describe('a large state', () => {
       expect(() => [...capturePieces([...records, records[at]])]).toThrow('does not survive encoding');
   });
 
-  it('allocates one buffer for most pieces, because each allocation can take long beside a large heap', () => {
+  it('reuses the memory of its encoder for all pieces, because each allocation can take long beside a large heap', () => {
     const records = Array.from({ length: 200_000 }, (_, id) => ({ id, name: `customer ${id}` }));
     let allocations = 0;
     const construct: ProxyHandler<Uint8ArrayConstructor>['construct'] = (type, given) => {
@@ -95,7 +95,7 @@ describe('a large state', () => {
 
   it('has as many pieces if its strings are the keys of a Map as if they are its values', () => {
     const texts = Array.from({ length: 2_000 }, (_, index) => `${index}`.padEnd(4_000));
-    const piecesOf = (state: object): number => [...capturePieces(state)].length;
+    const piecesOf = (state: object): number => [...capturePieces(state).pieces].length;
     expect(piecesOf(new Map(texts.map((text, index) => [text, index])))).toBe(
       piecesOf(new Map(texts.entries())),
     );
@@ -122,7 +122,7 @@ describe('a large state', () => {
         const state = largeStateOf(any);
         expect(new ValueCounter().isLarge(state)).toBe(true);
         try {
-          pieces = [...new LiveChunks(capturePieces(state))];
+          pieces = [...capturePieces(state)];
         } catch {
           fc.pre(false);
           return;
@@ -187,7 +187,7 @@ describe('a large state', () => {
       dates: new Set([...numbers, date]),
     };
     const before = Buffer.concat(encodeWhole(state));
-    const pieces = [...capturePieces(state)];
+    const pieces = [...capturePieces(state).pieces];
     state.list.fill(0);
     state.keys.clear();
     [key.n, value.n, bytes[0]] = [2, 2, 2];

@@ -17,9 +17,10 @@ export { type CborEncoder, cborEncoder, type EncodeOptions, encodeCbor } from '.
 export { DecodeError, type DecodeErrorDetails, type DecodeFailure, EncodeError } from './errors.ts';
 export { readId, readInteger } from './fields.ts';
 export type { CodecLimits, DecodeLimits, DecodeOptions } from './limits.ts';
-export { RestorableParts, requireLossless, requireRestorable } from './lossless.ts';
+export { requireLossless, requireRestorable } from './lossless.ts';
 export { decodeRecords, encodeRecords } from './record-codec.ts';
 export type { RecordShape } from './record-shape.ts';
 export { type KeyRecords, RecordDefinitions } from './records.ts';
 export { isScalar, type Scalar, scalarBytes } from './scalar.ts';
+export { type StateCounter, StateWriter } from './state-writer.ts';
 export { validate, validateSync } from './validate.ts';

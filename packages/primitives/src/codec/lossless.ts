@@ -1,21 +1,23 @@
 import { itemsIn } from './arrays.ts';
 import { EncodeError, stepOfKey } from './errors.ts';
-import { SeenObjects } from './seen-objects.ts';
 import { BIGNUM_END, typedArrayTag } from './tags.ts';
 
 /** Maximum depth, which is the highest that `encodeCbor` allows. A cycle exceeds it. */
-const DEPTH_MAX = 512;
+export const DEPTH_MAX = 512;
 const BIGNUM_MIN = -BIGNUM_END;
 /**
  * Number of objects in a state whose properties are examined individually. This takes four times as long as the rest of the check, and
  * further objects are mostly of the same kinds.
  */
-const EXAMINED_OBJECTS_MAX = 10_000;
+export const EXAMINED_OBJECTS_MAX = 10_000;
 /** Maximum length of arrays that are examined for named properties, such as those of a `RegExpMatchArray`. */
 const EXAMINED_LENGTH_MAX = 100;
 
+/** V8 refuses more items in a `Set`. */
+const SET_SIZE_MAX = 2 ** 24 - 1;
+
 /** The first part of a value that would not be restored unchanged. The path is collected from the inside out. */
-interface Flaw {
+export interface Flaw {
   readonly what: string;
   readonly path: (string | number)[];
 }
@@ -41,51 +43,37 @@ export function requireLossless(value: unknown): void {
  * @throws {EncodeError} with the path to the first value that would not be restored unchanged.
  */
 export function requireRestorable(state: unknown): number {
-  const check = new LosslessCheck(new SeenObjects());
+  const seen = new Set<object>();
+  const check = new LosslessCheck((object) => {
+    if (seen.has(object)) return false;
+    if (seen.size < SET_SIZE_MAX) seen.add(object);
+    return true;
+  });
   const flaw = check.flawIn(state, 0);
   if (flaw !== undefined) throw errorOf(flaw);
   return check.count;
 }
 
-/** Makes the same checks as {@link requireRestorable} for the parts of one large value, so that other events can run in between. */
-export class RestorableParts {
-  readonly #check = new LosslessCheck(new SeenObjects());
-
-  /** Whether a container can be restored, apart from its keys and its content. */
-  acceptsContainer(container: object, depth: number): boolean {
-    return this.#check.flawInContainer(container, depth) === undefined;
-  }
-
-  /** Whether a property of an accepted object can be restored, apart from its value. Call it for all names, including those that are not enumerable. */
-  acceptsProperty(object: object, name: string): boolean {
-    return name !== '__proto__' && propertyFlaw(object, name) === undefined;
-  }
-
-  /** Whether a value can be restored with its content. */
-  accepts(value: unknown, depth: number): boolean {
-    return this.#check.flawIn(value, depth) === undefined;
-  }
-}
-
-function errorOf({ what, path }: Flaw): EncodeError {
+export function errorOf({ what, path }: Flaw): EncodeError {
   return new EncodeError(`${what} does not survive encoding; use plain data`, path.reverse());
 }
 
-class LosslessCheck {
+export class LosslessCheck {
   /** Number of values checked so far. */
   count = 0;
-  /** Objects checked so far. Undefined when a message is checked, not a state. */
-  readonly #seen: SeenObjects | undefined;
+  #examinedObjects = 0;
+  /** Returns whether an object occurs for the first time. Undefined when a message is checked, not a state. */
+  readonly #isNew: ((object: object) => boolean) | undefined;
 
-  constructor(seen?: SeenObjects) {
-    this.#seen = seen;
+  constructor(isNew?: (object: object) => boolean) {
+    this.#isNew = isNew;
   }
 
   flawIn(value: unknown, depth: number): Flaw | undefined {
     this.count++;
     switch (typeof value) {
       case 'string':
-        return this.#seen !== undefined || value.isWellFormed()
+        return this.#isNew !== undefined || value.isWellFormed()
           ? undefined
           : flaw('text with a lone surrogate');
       case 'object':
@@ -102,14 +90,13 @@ class LosslessCheck {
 
   #flawInObject(value: object, depth: number): Flaw | undefined {
     if (depth >= DEPTH_MAX) return flaw('a cycle, or nesting this deep,');
-    if (isRepeated(value, this.#seen?.add(value))) return flaw(SECOND_REFERENCE);
+    if (this.#isNew?.(value) === false && !isShareable(value)) return flaw(SECOND_REFERENCE);
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Object.prototype || isPlainPrototype(prototype)) {
-      if (prototype === null && this.#seen !== undefined) return flaw('an object without a prototype');
-      return this.#flawInFields(value, depth);
-    }
+    if (prototype === null && this.#isNew !== undefined) return flaw('an object without a prototype');
+    if (isPlainPrototype(prototype)) return this.#flawInFields(value, depth);
     // The prototype of arrays is itself an array, also in another realm such as that of Jest. The prototype of a subclass is not.
-    if (Array.isArray(value) && Array.isArray(prototype)) return this.#flawInArray(value, depth);
+    if (Array.isArray(value) && Array.isArray(prototype))
+      return namedFlaw(value) ?? this.#flawInItems(value, depth);
     if (hasIgnoredFields(value, prototype)) return flaw(IGNORED_FIELDS);
     if (prototype === Map.prototype) return this.#flawInMap(value as Map<unknown, unknown>, depth);
     if (prototype === Set.prototype) return this.#flawInItems([...(value as Set<unknown>)], depth);
@@ -117,21 +104,9 @@ class LosslessCheck {
     return flaw(`an instance of ${value.constructor?.name || 'a class without a name'}`);
   }
 
-  /** Checks an object, array, `Map` or `Set` without its content. */
-  flawInContainer(value: object, depth: number): Flaw | undefined {
-    if (depth >= DEPTH_MAX) return flaw('a cycle, or nesting this deep,');
-    if (isRepeated(value, this.#seen?.addLarge(value))) return flaw(SECOND_REFERENCE);
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (hasIgnoredFields(value, prototype)) return flaw(IGNORED_FIELDS);
-    if (Array.isArray(prototype) || prototype === Map.prototype || prototype === Set.prototype)
-      return undefined;
-    const isPlain = prototype !== null && isPlainPrototype(prototype);
-    return isPlain ? symbolFlaw(value) : flaw('an instance of a class');
-  }
-
   #isBytes(value: object, prototype: unknown): boolean {
     if (!ArrayBuffer.isView(value)) return false;
-    if (value instanceof Uint8Array) return this.#seen === undefined || prototype === Uint8Array.prototype;
+    if (value instanceof Uint8Array) return this.#isNew === undefined || prototype === Uint8Array.prototype;
     return typedArrayTag(value) !== undefined;
   }
 
@@ -139,7 +114,7 @@ class LosslessCheck {
     const hidden = this.#hiddenIn(value);
     if (hidden !== undefined) return hidden;
     for (const key in value) {
-      const refused = this.#seen === undefined || key === '__proto__' ? keyFlaw(key) : undefined;
+      const refused = this.#isNew === undefined || key === '__proto__' ? keyFlaw(key) : undefined;
       const found = refused ?? this.flawIn((value as Record<string, unknown>)[key], depth + 1);
       if (found !== undefined) return at(key, found);
     }
@@ -149,19 +124,14 @@ class LosslessCheck {
   /** Finds a property that the encoder would ignore. */
   #hiddenIn(value: object): Flaw | undefined {
     const symbol = symbolFlaw(value);
-    if (symbol !== undefined || this.#seen === undefined || this.#seen.size > EXAMINED_OBJECTS_MAX)
-      return symbol;
-    for (const name of Object.getOwnPropertyNames(value)) {
+    if (symbol !== undefined || this.#isNew === undefined) return symbol;
+    const names = Object.getOwnPropertyNames(value);
+    if (++this.#examinedObjects > EXAMINED_OBJECTS_MAX && names.length === Object.keys(value).length) return;
+    for (const name of names) {
       const found = propertyFlaw(value, name);
       if (found !== undefined) return found;
     }
     return undefined;
-  }
-
-  #flawInArray(items: readonly unknown[], depth: number): Flaw | undefined {
-    const named = items.length > EXAMINED_LENGTH_MAX ? undefined : Object.keys(items)[items.length];
-    if (named !== undefined) return at(named, flaw('a named property of an array'));
-    return this.#flawInItems(items, depth);
   }
 
   #flawInItems(items: readonly unknown[], depth: number): Flaw | undefined {
@@ -181,7 +151,7 @@ class LosslessCheck {
 
   #flawInMap(map: ReadonlyMap<unknown, unknown>, depth: number): Flaw | undefined {
     for (const [key, value] of map) {
-      const refused = this.#seen === undefined ? keyFlaw(key) : undefined;
+      const refused = this.#isNew === undefined ? keyFlaw(key) : undefined;
       const found = refused ?? this.flawIn(key, depth + 1) ?? this.flawIn(value, depth + 1);
       if (found !== undefined) return at(stepOfKey(key), found);
     }
@@ -191,11 +161,31 @@ class LosslessCheck {
 
 const WITHOUT_FIELDS: ReadonlySet<unknown> = new Set([Map.prototype, Set.prototype, Date.prototype]);
 const IGNORED_FIELDS = 'a Map, Set or Date with a property';
-const SECOND_REFERENCE = 'a second reference to the same object';
+export const SECOND_REFERENCE = 'a second reference to the same object';
 
-/** Whether an object occurs a second time. Frozen objects may, except those that can still change. */
-function isRepeated(value: object, isNew: boolean | undefined): boolean {
-  return isNew === false && (!Object.isFrozen(value) || WITHOUT_FIELDS.has(Object.getPrototypeOf(value)));
+/** Whether an object may occur several times in a state. Frozen objects may, except those that can still change. */
+export function isShareable(value: object): boolean {
+  // The first test is much faster than the second.
+  return (
+    !Object.isExtensible(value) && Object.isFrozen(value) && !WITHOUT_FIELDS.has(Object.getPrototypeOf(value))
+  );
+}
+
+/** Checks an object, array, `Map` or `Set` of a state without its content. */
+export function containerFlaw(value: object): Flaw | undefined {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return symbolFlaw(value);
+  if (Array.isArray(value) && Array.isArray(prototype)) return namedFlaw(value);
+  if (hasIgnoredFields(value, prototype)) return flaw(IGNORED_FIELDS);
+  if (prototype === Map.prototype || prototype === Set.prototype) return undefined;
+  return prototype !== null && isPlainPrototype(prototype)
+    ? symbolFlaw(value)
+    : flaw('an instance of a class');
+}
+
+function namedFlaw(items: readonly unknown[]): Flaw | undefined {
+  const named = items.length > EXAMINED_LENGTH_MAX ? undefined : Object.keys(items)[items.length];
+  return named === undefined ? undefined : at(named, flaw('a named property of an array'));
 }
 
 /** Detects mistakes such as `map[key] = value`. The encoder would omit that property. */
@@ -214,7 +204,7 @@ function symbolFlaw(object: object): Flaw | undefined {
   return symbol === undefined ? undefined : at(String(symbol), flaw('a property with a symbol as its key'));
 }
 
-function propertyFlaw(object: object, name: string): Flaw | undefined {
+export function propertyFlaw(object: object, name: string): Flaw | undefined {
   const property = Object.getOwnPropertyDescriptor(object, name);
   if (property?.get !== undefined || property?.set !== undefined) return at(name, flaw('a getter or setter'));
   return property?.enumerable === false ? at(name, flaw('a property that is not enumerable')) : undefined;
@@ -226,7 +216,7 @@ function keyFlaw(key: unknown): Flaw | undefined {
   return key.isWellFormed() ? undefined : flaw('a key with a lone surrogate');
 }
 
-function flaw(what: string): Flaw {
+export function flaw(what: string): Flaw {
   return { what, path: [] };
 }
 

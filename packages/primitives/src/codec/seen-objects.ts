@@ -1,84 +1,91 @@
-/** V8 refuses more than 2^24 items in a `Set`. */
-const SET_SIZE_MAX = 2 ** 24 - 1;
-/** Number of objects that need no hash. Most states have fewer. */
-const UNSHARDED_MAX = 2 ** 10;
-const SHARDS = 128;
+import type { Sliced } from '../slices.ts';
+
+const SHARD_BITS = 8;
 /** Multiplier of Fibonacci hashing (Knuth, TAOCP §6.4). */
 const GOLDEN_RATIO = 0x9e3779b9;
-/** Number of levels of an object, and of fields in each, that a hash reads. */
-const HASHED_DEPTH = 2;
-const HASHED_FIELDS = 3;
+/** Number of objects that a slice of the search examines. */
+const SLICE_OBJECTS = 8_192;
+/** A shard with more objects is spread over up to {@link SETS_MAX} sets. Objects with the same content have the same shard. */
+const SET_OBJECTS = 65_536;
+const SETS_MAX = 4;
+/** One in this many objects is compared at once. Otherwise many references to one object could fill the memory with its encodings. */
+const SAMPLE_EVERY = 64;
+/** Size from which each typed array is compared at once, in bytes. */
+const SAMPLED_BYTES = 16 * 1024;
+
+/** Objects in their order, and the shard of each. The last part has empty slots. */
+interface Part {
+  readonly objects: object[];
+  readonly shards: number[];
+}
 
 /**
- * A set of any number of objects, which must not change in the meantime.
+ * Finds repetitions among millions of objects.
  *
- * V8 enlarges a `Set` in one step, which blocks the event loop for over 100 ms with a million objects. JavaScript has no hash of an identity, so the
- * content of an object chooses one of many sets. Objects with the same content still share one.
+ * One `Set` would miss the cache for each object, and V8 enlarges it in one step of over 100 ms. So the objects are only listed,
+ * and later searched in shards. JavaScript has no hash of an identity, so a hash of the content chooses the shard.
  */
 export class SeenObjects {
-  size = 0;
-  readonly #setSizeMax: number;
-  readonly #unshardedMax: number;
-  readonly #unsharded = new Set<object>();
-  readonly #shards: { readonly full: Set<object>[]; current: Set<object> }[] = [];
+  #size = 0;
+  readonly #large = new Set<object>();
+  readonly #samples = new Set<object>();
+  readonly #parts: Part[] = [];
 
-  constructor(setSizeMax: number = SET_SIZE_MAX, unshardedMax: number = UNSHARDED_MAX) {
-    this.#setSizeMax = setSizeMax;
-    this.#unshardedMax = unshardedMax;
+  /**
+   * Returns false if the object is already known to be repeated.
+   *
+   * @param hash must be the same for each occurrence of the object.
+   */
+  add(object: object, hash: number): boolean {
+    const at = this.#size++ % SLICE_OBJECTS;
+    if (at === 0) this.#parts.push({ objects: new Array(SLICE_OBJECTS), shards: new Array(SLICE_OBJECTS) });
+    const part = this.#parts[this.#parts.length - 1] as Part;
+    part.objects[at] = object;
+    part.shards[at] = Math.imul(hash, GOLDEN_RATIO) >>> (32 - SHARD_BITS);
+    const isSample =
+      at % SAMPLE_EVERY === 0 || (ArrayBuffer.isView(object) && object.byteLength >= SAMPLED_BYTES);
+    return !isSample || addNew(this.#samples, object);
   }
 
-  /** Returns false if the object was added before. */
-  add(object: object): boolean {
-    if (this.size < this.#unshardedMax) return this.#addTo(this.#unsharded, object);
-    const index = shardOf(object);
-    this.#shards[index] ??= { full: [this.#unsharded], current: new Set() };
-    const shard = this.#shards[index];
-    for (const set of shard.full) if (set.has(object)) return false;
-    if (!this.#addTo(shard.current, object)) return false;
-    if (shard.current.size === this.#setSizeMax) {
-      shard.full.push(shard.current);
-      shard.current = new Set();
-    }
-    return true;
-  }
-
-  /** Like {@link SeenObjects.add}, without reading the object. V8 would list all keys of a large one. */
+  /** Adds one of a few objects without a hash. Returns false if it was added in this way before. */
   addLarge(object: object): boolean {
-    const sets = this.#shards.flatMap(({ full, current }) => [...full, current]);
-    return !sets.some((set) => set.has(object)) && this.#addTo(this.#unsharded, object);
+    return addNew(this.#large, object);
   }
 
-  #addTo(set: Set<object>, object: object): boolean {
-    const { size } = set;
-    if (set.add(object).size === size) return false;
-    this.size++;
-    return true;
+  /** Searches for the repetitions that were not detected at once. The objects may have changed in the meantime. */
+  *hasRepetition(): Sliced<boolean> {
+    let examined = 0;
+    for (const objects of yield* this.#takeShards()) {
+      const setSize = Math.max(SET_OBJECTS, objects.length / SETS_MAX);
+      const full = [this.#large];
+      let current = new Set<object>();
+      for (const object of objects) {
+        if (isInAny(full, object) || !addNew(current, object)) return true;
+        if (current.size >= setSize) {
+          full.push(current);
+          current = new Set();
+        }
+        if (++examined % SLICE_OBJECTS === 0) yield;
+      }
+    }
+    return false;
+  }
+
+  *#takeShards(): Sliced<object[][]> {
+    const byShard = Array.from({ length: 2 ** SHARD_BITS }, (): object[] => []);
+    for (const { objects, shards } of this.#parts.splice(0)) {
+      objects.forEach((object, at) => void byShard[shards[at] as number]?.push(object));
+      yield;
+    }
+    return byShard;
   }
 }
 
-/** The last shard gets twice as many objects as the first one. Otherwise all would have to grow at the same time. */
-function shardOf(object: object): number {
-  const share = (Math.imul(hashOf(object, HASHED_DEPTH), GOLDEN_RATIO) >>> 0) / 2 ** 32;
-  return Math.floor(SHARDS * Math.log2(1 + share));
+function isInAny(sets: readonly Set<object>[], object: object): boolean {
+  for (const set of sets) if (set.has(object)) return true;
+  return false;
 }
 
-/** Hashes the first few values in a value. */
-function hashOf(value: unknown, depth: number): number {
-  if (typeof value === 'number') return (value * 1_000) | 0;
-  if (typeof value === 'string')
-    return (
-      value.length + (value.charCodeAt(value.length >>> 1) << 8) + (value.charCodeAt(value.length - 1) << 16)
-    );
-  if (typeof value !== 'object' || value === null || depth === 0) return 0;
-  if (Array.isArray(value) || ArrayBuffer.isView(value)) {
-    const items = value as ArrayLike<unknown>;
-    return (items.length + hashOf(items[0], depth - 1)) | 0;
-  }
-  if (Object.getPrototypeOf(value) === Date.prototype) return hashOf((value as Date).getTime(), depth);
-  let [hash, left] = [0, HASHED_FIELDS];
-  for (const key in value) {
-    hash = (Math.imul(hash, 31) + hashOf((value as Record<string, unknown>)[key], depth - 1)) | 0;
-    if (--left === 0) break;
-  }
-  return hash;
+function addNew(set: Set<object>, object: object): boolean {
+  return set.size < set.add(object).size;
 }

@@ -42,6 +42,7 @@ export class Captures {
         yield* piece.chunks;
         await yieldNow(runtime, PACED);
       }
+      for (const _ of state.finalCheck) await yieldNow(runtime, PACED);
     })();
     return Object.assign(chunks, { freeChunk: freeMemory });
   }

@@ -88,6 +88,8 @@ export class Membership {
   readonly #listeners = new Set<MemberEndedListener>();
   #clock: WallClock;
   #isListOutdated = false;
+  /** Invariant: no pass in `#passes` expires before this time of the wall clock. Negative infinity if one may have been revoked. */
+  #validUntilMs = 0;
 
   /** @throws {InvalidArgumentError} when an authority is not a public key, or the pass is damaged or not for this node. */
   constructor(options: MembershipOptions) {
@@ -235,6 +237,7 @@ export class Membership {
     const rolesKey = pass.roles.join('\n');
     const roles = this.#roles.get(rolesKey) ?? Object.freeze(pass.roles);
     setNewest(this.#roles, rolesKey, roles, ROLE_LISTS_MAX);
+    this.#validUntilMs = Math.min(this.#validUntilMs, pass.expiresAtMs);
     if (known === undefined || known.serial < pass.serial)
       this.#passes.set(pass.peer, { ...pass, network, authority, roles, bytes: ownCopy(pass.bytes) });
     return undefined;
@@ -300,6 +303,7 @@ export class Membership {
     const before = this.#revocations.revokedUpTo(authority);
     this.#revocations.add({ ...revocation, bytes: ownCopy(revocation.bytes) });
     this.#isListOutdated = true;
+    this.#validUntilMs = Number.NEGATIVE_INFINITY;
     const revokedUpTo = this.#revocations.revokedUpTo(authority);
     if (before === undefined && revokedUpTo !== undefined)
       log.alert(
@@ -313,9 +317,15 @@ export class Membership {
     const own = this.#own.value;
     const nowMs = this.#clock.wallNow();
     if (own !== undefined) this.#report.check(own, this.#problemOf(own, nowMs), nowMs);
+    // A network with short-lived nodes has many passes of former peers.
+    if (nowMs <= this.#validUntilMs + CLOCK_TOLERANCE_MS) return;
+    this.#validUntilMs = Number.POSITIVE_INFINITY;
     for (const [peer, pass] of this.#passes) {
       const problem = this.#problemOf(pass, nowMs);
-      if (problem === undefined) continue;
+      if (problem === undefined) {
+        this.#validUntilMs = Math.min(this.#validUntilMs, pass.expiresAtMs);
+        continue;
+      }
       this.#passes.delete(peer);
       this.#remember(peer, problem);
       for (const listener of [...this.#listeners]) listener(peer, problem);

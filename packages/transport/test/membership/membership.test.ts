@@ -1,5 +1,5 @@
 import { createScope, idFromBytes, type PeerId, setLogSink, systemRuntime } from '@mosaik/primitives';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Membership } from '../../src/membership/membership.ts';
 import type { MembershipPass } from '../../src/membership/pass.ts';
 import { issueRevocation, type Revocation } from '../../src/membership/revocation.ts';
@@ -188,6 +188,41 @@ it('a listener that throws does not keep the end of a pass from other listeners'
   membership.start(scope);
   await runtime.advance(2_000);
   expect(calls).toEqual([expect.stringContaining('bad listener'), member.peerId]);
+});
+
+it('passes are examined only after one has expired or a revocation has arrived, and each ends in time', async () => {
+  const clock = new Clock();
+  const membership = membershipAt(clock);
+  const runtime = manualRuntime();
+  await using scope = createScope({ runtime, name: 'test', onError: (error) => expect.fail(error.message) });
+  membership.start(scope);
+  let ended: PeerId[] = [];
+  membership.onEnded((peer) => ended.push(peer));
+  const endedAt = async (nowMs: number): Promise<PeerId[]> => {
+    clock.nowMs = nowMs;
+    ended = [];
+    await runtime.advance(1_000);
+    return ended;
+  };
+  const admit = async (hours: number): Promise<PeerId> => {
+    const peer = idFromBytes<PeerId>(new Uint8Array(32).fill(hours));
+    await membership.admit(peer, (await passOf({ peer, expiresAtMs: NOW_MS + hours * HOUR_MS })).bytes);
+    expect(await endedAt(NOW_MS)).toEqual([]);
+    return peer;
+  };
+  const [revoked, late, early] = [await admit(3), await admit(2), await admit(1)];
+  using covers = vi.spyOn(Revocations.prototype, 'covers');
+  expect(await endedAt(NOW_MS + HOUR_MS + 3_000)).toEqual([]);
+  expect(covers).not.toHaveBeenCalled();
+  expect(await endedAt(NOW_MS + HOUR_MS + 3_001)).toEqual([early]);
+  const claims = { network: NETWORK, peer: revoked, serial: 1, expiresAtMs: NOW_MS + DAY_MS };
+  await membership.revoke((await issueRevocation(claims, authority)).bytes);
+  // The clock was set back.
+  expect(await endedAt(0)).toEqual([revoked]);
+  covers.mockClear();
+  expect(await endedAt(NOW_MS + 2 * HOUR_MS)).toEqual([]);
+  expect(covers).not.toHaveBeenCalled();
+  expect(await endedAt(NOW_MS + DAY_MS)).toEqual([late]);
 });
 
 it('other events run while many revocations are added, and their list changes once', async () => {

@@ -4,7 +4,7 @@ import {
   ClosedError,
   InvalidArgumentError,
   jitter,
-  type MosaikError,
+  MosaikError,
   requireFinished,
   requireInteger,
   sleep,
@@ -18,6 +18,8 @@ const DEFAULT_MAX_RECORDS = 64;
 const TRANSACTIONS_BEFORE_GROWTH = 64;
 /** Average wait after another process has applied the same records, in ms. Each further attempt opens a replay, which may fetch megabytes. */
 const STANDBY_MS = 1_000;
+/** Number of logs from which the cursor is a considerable part of a command. */
+const MANY_LOGS = 500;
 
 /** Options of {@link processOnce}. */
 export interface ProcessOnceOptions extends WaitOptions {
@@ -106,7 +108,8 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
         // The stored cursor shows whether the transaction was applied.
         if (thrown?.code === 'ERR_SESSION_EXPIRED' || thrown?.code === 'ERR_RESULT_FORGOTTEN')
           return undefined;
-        if (thrown?.code !== 'ERR_COMMAND_TOO_LARGE' || news.length === 1) throw thrown;
+        if (thrown?.code !== 'ERR_COMMAND_TOO_LARGE') throw thrown;
+        if (news.length === 1) throw tooLargeError(cursor, thrown);
         processing.maxRecords = Math.ceil(news.length / 2);
         return undefined;
       });
@@ -119,6 +122,18 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
     break;
   }
   return 'ended';
+}
+
+function tooLargeError({ positions }: Cursor, cause: MosaikError): MosaikError {
+  const remedy =
+    positions.length < MANY_LOGS
+      ? 'Write less for each record, or raise consensus.maxCommandBytes on all members'
+      : `The cursor lists ${positions.length} logs of about 130 bytes each. Raise consensus.maxCommandBytes on all members, and give producers permanent keys and logs on disk`;
+  return new MosaikError(
+    cause.code,
+    `processOnce cannot store the changes of one record together with its cursor. ${remedy}. Cause: ${cause.message}`,
+    { cause },
+  );
 }
 
 async function savedCursorOf(progress: ProgressSpace, signal: AbortSignal | undefined) {

@@ -68,6 +68,13 @@ describe('metrics', () => {
     });
   });
 
+  it('keep series apart whose single labels resemble each other', () => {
+    const metrics = createMetrics();
+    const all = [{ a: '1' }, { b: '1' }, { a: 1 }, { a: '[["b","1"]]' }, { a: '' }, {}, { a: '1', b: '1' }];
+    for (const labels of [...all, ...all]) metrics.counter('refused').add(1, labels);
+    expect(metrics.points('refused')).toEqual(all.map((labels) => ({ labels, value: 2 })));
+  });
+
   it('have gauges and distributions', () => {
     const metrics = createMetrics();
     const queued = metrics.gauge('queued');

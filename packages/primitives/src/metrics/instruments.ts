@@ -103,7 +103,6 @@ export interface InstrumentContext {
 
 class NumberSeries implements BoundCounter, BoundGauge {
   readonly labels: Labels;
-  readonly attributes: Attributes;
   readonly #keepsSum: boolean;
   readonly #table: SeriesTable<NumberSeries>;
   #own = 0;
@@ -112,9 +111,8 @@ class NumberSeries implements BoundCounter, BoundGauge {
   /** Created when first needed, because most series have none. */
   #observed: Set<() => number> | undefined;
 
-  constructor(labels: Labels, attributes: Attributes, keepsSum: boolean, table: SeriesTable<NumberSeries>) {
+  constructor(labels: Labels, keepsSum: boolean, table: SeriesTable<NumberSeries>) {
     this.labels = labels;
-    this.attributes = attributes;
     this.#keepsSum = keepsSum;
     this.#table = table;
   }
@@ -164,8 +162,7 @@ class NumberInstrument implements Counter, Gauge, Instrument {
     this.#context = context;
     this.#series = new SeriesTable(
       context.maxSeries,
-      (labels) =>
-        new NumberSeries(labels, { ...context.attributes, ...labels }, kind === 'counter', this.#series),
+      (labels) => new NumberSeries(labels, kind === 'counter', this.#series),
     );
   }
 
@@ -190,8 +187,9 @@ class NumberInstrument implements Counter, Gauge, Instrument {
   }
 
   attach(meter: Meter): () => void {
+    const { attributes } = this.#context;
     return exportObserved(meter, this.kind, this.#context, (result) => {
-      for (const { value, attributes } of this.#series) result.observe(value, attributes);
+      for (const { labels, value } of this.#series) result.observe(value, { ...attributes, ...labels });
     });
   }
 }

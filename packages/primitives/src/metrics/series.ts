@@ -12,6 +12,8 @@ export class SeriesTable<Series extends { readonly labels: Labels; onEvicted?():
   readonly #byKey = new Map<string, Series>();
   /** The series that may be removed, in the order in which they became idle. */
   readonly #idle = new Set<Series>();
+  /** Name of the first label that was used. Most metrics have no other one. */
+  #firstName: string | undefined;
   #unlabelled: Series | undefined;
   #overflow: Series | undefined;
 
@@ -25,7 +27,7 @@ export class SeriesTable<Series extends { readonly labels: Labels; onEvicted?():
       this.#unlabelled ??= this.#create(NO_LABELS);
       return this.#unlabelled;
     }
-    const key = keyOf(labels);
+    const key = this.#keyOf(labels);
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;
     if (this.#byKey.size >= this.#maxSeries && !this.#evict()) {
@@ -38,7 +40,7 @@ export class SeriesTable<Series extends { readonly labels: Labels; onEvicted?():
   }
 
   delete(labels: Labels): void {
-    this.#byKey.delete(keyOf(labels));
+    this.#byKey.delete(this.#keyOf(labels));
   }
 
   /** Sets whether a series may be removed to make room for another one. */
@@ -57,15 +59,18 @@ export class SeriesTable<Series extends { readonly labels: Labels; onEvicted?():
     return true;
   }
 
+  /** A single string is its own key, unless it could be confused with the JSON of other labels. Each stream has up to five such series. */
+  #keyOf(labels: Labels): string {
+    const names = Object.keys(labels);
+    this.#firstName ??= names[0];
+    const value = names.length === 1 && labels[this.#firstName as string];
+    if (typeof value === 'string' && value[0] !== '[') return value;
+    return JSON.stringify(names.sort().map((name) => [name, labels[name]]));
+  }
+
   *[Symbol.iterator](): Generator<Series, void, void> {
     if (this.#unlabelled !== undefined) yield this.#unlabelled;
     yield* this.#byKey.values();
     if (this.#overflow !== undefined) yield this.#overflow;
   }
-}
-
-function keyOf(labels: Labels): string {
-  const names = Object.keys(labels);
-  if (names.length > 1) names.sort();
-  return JSON.stringify(names.map((name) => [name, labels[name]]));
 }

@@ -41,6 +41,8 @@ export class TicketChecks {
   readonly #reviews: TurnBudget;
   readonly #due: (() => void)[] = [];
   readonly #alarm: Alarm;
+  /** Shared by all callers without rules, because it never changes. */
+  #withoutRules: TicketCheck | undefined;
   /** Earliest time at which the result of a check may change, by the wall clock. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
   /** Last reading of the wall clock, to notice that it was set back. */
@@ -61,6 +63,12 @@ export class TicketChecks {
   }
 
   create(rules: readonly TicketRules[], onChange: () => void): TicketCheck {
+    if (rules.length > 0) return this.#create(rules, onChange);
+    this.#withoutRules ??= this.#create([], () => {});
+    return this.#withoutRules;
+  }
+
+  #create(rules: readonly TicketRules[], onChange: () => void): TicketCheck {
     const all = rules.map((one) => ({ rules: one, answers: this.#answersOf(one) }));
     const check: PeerTicketCheck = new PeerTicketCheck({
       ...this.#options,

@@ -256,3 +256,19 @@ describe('keepTicket', () => {
       await world.until(() => reports().length === 2, { withinMs: 61_000 });
     }));
 });
+
+it('ticket checks without rules are shared, and admit all peers after one of their owners has ended', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [owner, other] = await pair(world);
+    const [ended, check] = [
+      owner.discovery.checkTickets([], () => {}),
+      owner.discovery.checkTickets([], () => {}),
+    ];
+    expect(check).toBe(ended);
+    ended[Symbol.dispose]();
+    const info = owner.discovery.catalog.get(other.discovery.me.peer) as PeerInfo;
+    await check.settled(info.peer);
+    const refusals: unknown[] = [];
+    await check.inSlices([info], (peer) => refusals.push(check.refusalOf(peer)));
+    expect(refusals).toEqual([undefined]);
+  }));

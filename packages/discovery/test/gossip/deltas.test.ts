@@ -19,6 +19,12 @@ it('a delta restores an entry into which bytes were inserted, and is much smalle
   );
 });
 
+it('an entry that has more than doubled gets no delta', () => {
+  const previous = new Uint8Array(1_000);
+  expect(deltaOf(previous, new Uint8Array(2_000))).toBeDefined();
+  expect(deltaOf(previous, new Uint8Array(2_001))).toBeUndefined();
+});
+
 it('a delta cannot restore more bytes than an entry may have', () => {
   const previous = new Uint8Array(1_000);
   expect(restore(previous, createDelta(previous, new Uint8Array(MAX_ENTRY_BYTES)))).toBeDefined();

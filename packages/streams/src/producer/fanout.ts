@@ -61,7 +61,8 @@ export class Fanout {
   readonly #runtime: Runtime;
   readonly #writer: BlockWriter;
   readonly #channels = new Set<Subscriber>();
-  readonly #criteria: CriteriaIndex<Subscriber>;
+  /** Created for the first consumer with criteria. */
+  #criteria: CriteriaIndex<Subscriber> | undefined;
   readonly #receivers = new Receivers(this.#channels);
   readonly #matches = new Matches(this.#receivers);
   readonly #limit: BlockLimit;
@@ -104,17 +105,6 @@ export class Fanout {
       pause: () => options.sends.pauseOf(this, true),
       seal: () => this.seal(),
     });
-    this.#criteria = new CriteriaIndex({
-      runtime: scope.runtime,
-      onMatch: (sequence, channels) => {
-        this.#matches.add(sequence, channels);
-        this.#limit.addMatch(channels);
-      },
-      onSpent: (channels, ms, excessMs) => {
-        this.#limit.criteriaMs += ms;
-        if (excessMs > 0) this.#charge(channels, excessMs);
-      },
-    });
     const onChange = (): void => this.#updateHeld();
     this.#backpressure = new Backpressure(
       { scope, disconnectLagging, hasJournal, channels: this.#channels, drop: (slow) => this.#drop(slow) },
@@ -149,7 +139,7 @@ export class Fanout {
   }
 
   get hasCriteria(): boolean {
-    return this.#criteria.size > 0;
+    return this.#criteria !== undefined && this.#criteria.size > 0;
   }
 
   /** Pending when the producer or its node has accepted enough data in this turn of the event loop. */
@@ -220,11 +210,26 @@ export class Fanout {
     else this.#openBlock.filled(this.#writer.bytes);
   }
 
+  #criteriaIndex(): CriteriaIndex<Subscriber> {
+    this.#criteria ??= new CriteriaIndex({
+      runtime: this.#runtime,
+      onMatch: (sequence, channels) => {
+        this.#matches.add(sequence, channels);
+        this.#limit.addMatch(channels);
+      },
+      onSpent: (channels, ms, excessMs) => {
+        this.#limit.criteriaMs += ms;
+        if (excessMs > 0) this.#charge(channels, excessMs);
+      },
+    });
+    return this.#criteria;
+  }
+
   /** Evaluates the criteria with the original datum, before only its encoded form is left. */
   #select(sequence: Sequence, datum: unknown): void {
     this.#isReadingDatum = true;
     try {
-      this.#criteria.select(sequence, datum);
+      this.#criteria?.select(sequence, datum);
     } finally {
       this.#isReadingDatum = false;
     }
@@ -252,14 +257,14 @@ export class Fanout {
   add(channel: Subscriber): void {
     this.#channels.add(channel);
     channel.begin(this.#dispatchedTo);
-    if (channel.selector !== undefined) this.#criteria.add(channel, channel.selector);
+    if (channel.selector !== undefined) this.#criteriaIndex().add(channel, channel.selector);
     this.#channelsChanged();
     this.queueChanged(channel);
   }
 
   remove(channel: Subscriber): boolean {
     channel.drop();
-    if (channel.selector !== undefined) this.#criteria.remove(channel, channel.selector);
+    if (channel.selector !== undefined) this.#criteria?.remove(channel, channel.selector);
     if (!this.#channels.delete(channel)) return false;
     this.#channelsChanged();
     // The next assessment charges the peer again if it has another subscription.
@@ -272,7 +277,7 @@ export class Fanout {
     this.#hasSeveralPeers = undefined;
     this.#receivers.changed();
     this.#congestion.end();
-    this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria.size });
+    this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria?.size ?? 0 });
   }
 
   /** Call this when the queue of a consumer has reached or left one of its limits, or has become empty. */

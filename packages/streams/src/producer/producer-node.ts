@@ -62,20 +62,21 @@ export class ProducerNode<In> {
   readonly refused: Rejections = new Rejections(this);
   /** Rules for the tickets of consumers. */
   readonly ticketRules: readonly TicketRules[];
-  readonly when: When;
   readonly #options: ProducerNodeOptions<In>;
   readonly #scope: Scope;
   readonly #sends: SendBudget;
   readonly #access: Access<Subscriber | ShareMember>;
-  #fanout: Fanout;
-  #shares: Shares;
+  /** This field and the next three are set when first needed, because a program may create thousands of producers in one turn. */
+  #createdFanout: Fanout | undefined;
+  #shares: Shares | undefined;
+  #when: When | undefined;
+  #epoch: Epoch | undefined;
   readonly #egress: RateLimiter | undefined;
   readonly #accounts: PeerAccounts;
   readonly #capacity: Capacity;
   readonly #undelivered: UndeliveredQueue<In> | undefined;
   /** Changes when a subscription begins or ends, or when the catalog entry of a consumer changes. */
   readonly #changes: WatchSource<number> = createWatch(0);
-  #epoch: Epoch;
   /** Set with {@link ProducerNode.setJournal}. */
   journal: Journal | undefined;
   /** The error with which the journal failed. */
@@ -95,27 +96,29 @@ export class ProducerNode<In> {
     this.#sends = sends;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
     this.#access = this.#newAccess();
-    this.#epoch = freshEpoch(scope.runtime);
     this.#accounts = new PeerAccounts(scope.runtime, options.shortestRttMs);
     this.#capacity = new Capacity(settings.maxConsumers, (count) => metrics.consumers(count));
-    const { maxEgressBytesPerSecond: egress } = settings;
+    const { maxEgressBytesPerSecond: egress, onUndelivered } = settings;
     this.#egress = Number.isFinite(egress) ? new RateLimiter(scope, egress) : undefined;
-    const { onUndelivered } = settings;
     this.#undelivered = onUndelivered && new UndeliveredQueue({ definition, scope, metrics, onUndelivered });
-    this.#fanout = this.#newFanout(undefined);
-    this.#shares = this.#newShares();
     this.sendQueue = new SendQueue(options.scope.runtime, definition, this.#target());
-    this.when = createWhen(peerCondition(this.#subscribers(), 'consumer'), settings.onlineWhen);
-    scope.onClose(this.when.online().subscribe(() => this.#updateOnline()));
-    this.#updateOnline();
+    const changes = settings.onlineWhen === undefined ? this.#changes : this.when.online();
+    scope.onClose(changes.subscribe(() => this.#updateOnline()));
+    if (settings.onlineWhen !== undefined) this.#updateOnline();
+  }
+
+  get when(): When {
+    this.#when ??= createWhen(peerCondition(this.#subscribers(), 'consumer'), this.settings.onlineWhen);
+    return this.#when;
   }
 
   get epoch(): Epoch {
+    this.#epoch ??= freshEpoch(this.#scope.runtime);
     return this.#epoch;
   }
 
   get next(): number {
-    return this.#fanout.next;
+    return this.#createdFanout?.next ?? 0;
   }
 
   get isOnline(): boolean {
@@ -136,8 +139,8 @@ export class ProducerNode<In> {
   }
 
   *#eachConsumer(): Generator<Subscriber | ShareMember, void, void> {
-    for (const channel of this.#fanout.channels) if (!channel.isShare) yield channel;
-    yield* this.#shares.members();
+    for (const channel of this.#createdFanout?.channels ?? []) if (!channel.isShare) yield channel;
+    yield* this.#shares?.members() ?? [];
   }
 
   get stats(): ProducerStats {
@@ -155,16 +158,16 @@ export class ProducerNode<In> {
    * notified that the previous epoch has ended, and subscribe again.
    */
   setJournal(journal: Journal | undefined): void {
-    const former = this.#fanout;
-    void this.#shares.ended('began another epoch');
+    const former = this.#createdFanout;
+    void this.#shares?.ended('began another epoch');
     this.journal = journal;
     this.#failure = undefined;
-    this.#epoch = journal?.epoch ?? freshEpoch(this.#scope.runtime);
-    this.#fanout = this.#newFanout(journal);
-    this.#shares = this.#newShares();
-    this.#scope.spawn('end of a sequence', async () => void (await former.finish(FINISH_MS)));
+    this.#epoch = journal?.epoch;
+    this.#createdFanout = journal && this.#newFanout(journal);
+    this.#shares = undefined;
+    this.#scope.spawn('end of a sequence', async () => void (await former?.finish(FINISH_MS)));
     this.#changed();
-    this.#updateOnline();
+    this.sendQueue.update();
   }
 
   /** Compiles the criteria of a peer, or returns why they are refused. */
@@ -186,7 +189,7 @@ export class ProducerNode<In> {
     const { share, link, info } = request;
     void link.ended.then(this.#options.discovery.watchPeers(info.peer, this.#access.reviewChanged));
     if (share === undefined) this.#open(request);
-    else this.#shares.join({ ...request, share });
+    else this.#currentShares().join({ ...request, share });
     return undefined;
   }
 
@@ -203,18 +206,24 @@ export class ProducerNode<In> {
   }
 
   flushed(options?: WaitOptions): Promise<void> {
-    return this.#fanout.flushed(options).then(() => this.#shares.flushed(options));
+    return this.#fanout.flushed(options).then(() => this.#shares?.flushed(options));
   }
 
   /** Delivers the accepted data, ends the stream for its consumers after `turn`, and releases all resources. Called once. */
   async close(turn: Promise<void>): Promise<void> {
     this.stopAccepting();
-    void turn.then(() => this.#scope.after(FINISH_MS, () => this.#shares.abandon()));
-    const ends = [this.#shares.ended('was closed'), finishOrAlert(this.#fanout, this.definition.name, turn)];
-    await Promise.all([...ends, this.sendQueue.close(this.#sends)]);
+    void turn.then(() => this.#scope.after(FINISH_MS, () => this.#shares?.abandon()));
+    const ended = this.#shares?.ended('was closed');
+    const finished = this.#createdFanout ? finishOrAlert(this.#fanout, this.definition.name, turn) : turn;
+    await Promise.all([ended, finished, this.sendQueue.close(this.#sends)]);
     await this.#undelivered?.reporting;
     await this.#scope.close();
     this.#changes.close();
+  }
+
+  get #fanout(): Fanout {
+    this.#createdFanout ??= this.#newFanout(undefined);
+    return this.#createdFanout;
   }
 
   #newFanout(journal: Journal | undefined): Fanout {
@@ -233,11 +242,11 @@ export class ProducerNode<In> {
     });
   }
 
-  #newShares(): Shares {
-    return new Shares({
+  #currentShares(): Shares {
+    this.#shares ??= new Shares({
       name: this.definition.name,
       scope: this.#scope,
-      epoch: this.#epoch,
+      epoch: this.epoch,
       slices: this.#options.shareSlices,
       subscribe: (candidate, stalledMs) => {
         const { outbound, inbound } = this.#options.loopback();
@@ -246,6 +255,7 @@ export class ProducerNode<In> {
       },
       onChange: () => this.#changed(),
     });
+    return this.#shares;
   }
 
   #target(): SendTarget<In> {
@@ -259,10 +269,10 @@ export class ProducerNode<In> {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
       isOpen: () => this.#isOnline && !this.#fanout.isHeld && !isOver(),
       isOver,
-      isReadingDatum: () => this.#fanout.isReadingDatum,
+      isReadingDatum: () => this.#createdFanout?.isReadingDatum === true,
       hasJournal: () => this.journal !== undefined,
       nextTurn: () => this.#fanout.nextTurn,
-      congestion: () => this.#fanout.congestion,
+      congestion: () => this.#createdFanout?.congestion,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
         const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;
@@ -274,14 +284,11 @@ export class ProducerNode<In> {
       taken,
       fill: (batch, count) => {
         const { accepted } = batch;
-        const bytes = this.#fanout.fill(
-          batch,
-          this.definition.codec,
-          Math.min(count, this.#sends.untilClock),
-        );
+        const limit = Math.min(count, this.#sends.untilClock);
+        const bytes = this.#fanout.fill(batch, this.definition.codec, limit);
         this.#count(batch.accepted - accepted, bytes);
       },
-      setWanted: (isWanted) => this.#fanout.setWanted(isWanted),
+      setWanted: (isWanted) => this.#createdFanout?.setWanted(isWanted),
     };
   }
 
@@ -301,7 +308,7 @@ export class ProducerNode<In> {
   #subscribers(): Parameters<typeof peerCondition>[0] {
     return {
       peers: () => this.#eachConsumer().map(({ info }) => info),
-      maxCount: () => this.#fanout.channels.size + this.#shares.memberCount,
+      maxCount: () => (this.#createdFanout?.channels.size ?? 0) + (this.#shares?.memberCount ?? 0),
       changes: this.#changes,
       closed: `the producer of ${this.definition.name} is closed`,
       scope: this.#scope,
@@ -310,14 +317,20 @@ export class ProducerNode<In> {
 
   /** Updates `isOnline`. With a journal the producer is online without consumers, unless `onlineWhen` is set. */
   #updateOnline(): void {
-    const isPersisted = this.journal !== undefined && this.settings.onlineWhen === undefined;
-    this.#isOnline = isPersisted || this.when.online().isMet;
+    const isOnline =
+      this.settings.onlineWhen === undefined
+        ? this.journal !== undefined || !this.#eachConsumer().next().done
+        : this.when.online().isMet;
+    if (isOnline === this.#isOnline) return;
+    this.#isOnline = isOnline;
     this.sendQueue.update();
   }
 
   #newAccess(): Access<Subscriber | ShareMember> {
     return new Access({
-      ...this.#options,
+      scope: this.#scope,
+      discovery: this.#options.discovery,
+      lookUp: this.#options.lookUp,
       ticketRules: this.ticketRules,
       acceptIf: this.settings.acceptIf,
       consumers: () => (this.#isClosed ? [] : this.consumers),

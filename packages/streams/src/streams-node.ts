@@ -62,6 +62,8 @@ export class StreamsNode extends Closable implements Streams {
   readonly #backlog = { bytes: 0 };
   readonly #knownProducers = { count: 0, hasAlerted: false };
   readonly #evaluations: TurnBudget;
+  /** Has no room for any item, so each one waits for the next turn. */
+  readonly #turns: TurnBudget;
   /** A program may close thousands of producers at once. */
   readonly #closes: TurnBudget;
   readonly #reads: TimeSlices;
@@ -75,6 +77,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#sends = new SendBudget(transport.runtime);
     this.#seals = new SealScheduler(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
+    this.#turns = new TurnBudget(transport.runtime, 0);
     this.#closes = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#introductions = new Introductions(discovery, (link) => this.#links.sharedLinkOf(link));
     this.#reads = new TimeSlices(transport.runtime);
@@ -142,6 +145,7 @@ export class StreamsNode extends Closable implements Streams {
           scope,
           discovery,
           evaluations: this.#evaluations,
+          nextTurn: () => this.#turns.spendItems(),
           budget: this.#reads,
           knownProducers: this.#knownProducers,
           metrics: consumerMetrics(transport.metrics, definition.name),

@@ -14,7 +14,6 @@ import {
   throwIfAborted,
   type WaitOptions,
   type WatchSource,
-  yieldNow,
 } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { StreamCode } from '../codes.ts';
@@ -42,6 +41,8 @@ interface ConsumerNodeOptions<Out> {
   readonly discovery: Discovery;
   /** Shared by all consumers of the node. It may have thousands, which a change of the catalog concerns, or which close together. */
   readonly evaluations: TurnBudget;
+  /** Resolves in the next turn of the event loop. All consumers of the node share one such wait. */
+  readonly nextTurn: () => Promise<void> | undefined;
   readonly budget: TimeSlices;
   readonly knownProducers: KnownTotal;
   readonly metrics: ConsumerMetrics;
@@ -56,7 +57,8 @@ interface ConsumerNodeOptions<Out> {
 /** One consumer: finds the producers that qualify, subscribes to them, and merges their data. */
 export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements Consumer<Out> {
   readonly #inbox: ConsumerInbox;
-  readonly #when: When;
+  /** Created when first needed, because a program may create thousands of consumers in one turn. */
+  #when: When | undefined;
   readonly #options: ConsumerNodeOptions<Out>;
   readonly #selection: Selection;
   readonly #subscriptions = new Map<PeerId, Subscription>();
@@ -68,7 +70,6 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   #candidates: readonly PeerInfo[] = [];
   #producersKnown = 0;
   #again: Timer | undefined;
-  #isOnline = false;
   /** Data received by subscriptions that have ended. */
   #datums = 0;
   #bytes = 0;
@@ -94,29 +95,18 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       ((a: PeerInfo, b: PeerInfo): number =>
         safeCall(scope, 'prefer', { call: () => requireSynchronous('prefer', prefer(a, b)), otherwise: 0 }));
     this.#selection = new Selection(settings.maxProducers, compare);
-    this.#when = createWhen(
-      peerCondition(
-        {
-          scope,
-          peers: () => this.#livePeers(),
-          changes: this.#changes,
-          closed: `the consumer of ${definition.name} is closed`,
-        },
-        'producer',
-      ),
-      settings.onlineWhen,
-    );
-    scope.onClose(
-      this.#when.online().subscribe((isMet) => {
-        this.#isOnline = isMet;
-      }),
-    );
+    // An invalid `onlineWhen` fails here, and the errors of its predicates are reported although no caller waits for it.
+    if (settings.onlineWhen !== undefined)
+      scope.onClose(
+        this.when()
+          .online()
+          .subscribe(() => {}),
+      );
     const rules = [...definition.producersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(rules, () => this.evaluate());
     scope.onClose(() => this.#tickets[Symbol.dispose]());
     scope.onClose(discovery.watchPeers(definition.id, () => this.evaluate()));
     scope.onClose(discovery.watchMe().subscribe(() => this.#retryRefused()));
-    this.#isOnline = this.#when.online().isMet;
     this.evaluate();
   }
 
@@ -161,6 +151,19 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   when(): When {
+    const { scope, settings } = this.#options;
+    this.#when ??= createWhen(
+      peerCondition(
+        {
+          scope,
+          peers: () => this.#livePeers(),
+          changes: this.#changes,
+          closed: `the consumer of ${this.name} is closed`,
+        },
+        'producer',
+      ),
+      settings.onlineWhen,
+    );
     return this.#when;
   }
 
@@ -177,7 +180,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   get isOnline(): boolean {
-    return this.#isOnline;
+    return this.when().online().isMet;
   }
 
   get isolation(): string | undefined {
@@ -216,9 +219,9 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   async #evaluateSoon(): Promise<void> {
-    const { scope, evaluations } = this.#options;
+    const { scope, evaluations, nextTurn } = this.#options;
     this.#isEvaluationDue = true;
-    await yieldNow(scope.runtime);
+    await nextTurn();
     await evaluations.admit();
     this.#isEvaluationDue = false;
     if (!scope.isClosing) this.#evaluate();

@@ -36,7 +36,7 @@ import { serveCalls } from './handler/serve.ts';
 import { handlerSettings } from './handler/settings.ts';
 import { FAILURES_PER_TURN, type Multiplexer } from './link/multiplexer.ts';
 import { callProtocol } from './link/protocol.ts';
-import { functionMetrics } from './metrics.ts';
+import { callerMetrics, handlerMetrics } from './metrics.ts';
 
 const WAKES_PER_TURN = 1_024;
 
@@ -142,6 +142,7 @@ export class FunctionsNode extends Closable implements Functions {
     const rules = [...definition.callersNeed, ...settings.ticketRules];
     const tickets = this.#options.discovery.checkTickets(rules, () => handler.reviewCallers());
     scope.onClose(() => tickets[Symbol.dispose]());
+    const metrics = handlerMetrics(this.#options.transport.metrics, name);
     const handler: HandlerNode = new HandlerNode({
       definition,
       run: run as RunCall,
@@ -152,8 +153,9 @@ export class FunctionsNode extends Closable implements Functions {
       scope,
       budgets: this.#budgets,
       log: this.#log,
-      metrics: functionMetrics(this.#options.transport.metrics, name),
+      metrics,
       withdraw: () => {
+        metrics.release();
         advertised[Symbol.dispose]();
         this.#handlers.delete(id);
         this.#handlersChanged(id);
@@ -180,7 +182,7 @@ export class FunctionsNode extends Closable implements Functions {
       isClosed: () => this.#refusesCalls,
       links: hasStream ? this.#streamLinks : this.#singleLinks,
       inFlight: (peer) => this.#singleLinks.inFlight(peer) + this.#streamLinks.inFlight(peer),
-      metrics: functionMetrics(this.#options.transport.metrics, definition.name),
+      metrics: callerMetrics(this.#options.transport.metrics, definition.name),
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,
       version: () => this.#version,

@@ -1,4 +1,4 @@
-import type { BoundCounter, Metrics } from '@mosaik/primitives';
+import type { BoundCounter, BoundGauge, Metrics, Scope } from '@mosaik/primitives';
 
 /** Metrics of the producer of one stream. They are updated for each block, not for each datum. */
 export interface ProducerMetrics {
@@ -17,8 +17,8 @@ export interface ConsumerMetrics {
   invalid(): void;
 }
 
-export function producerMetrics(metrics: Metrics, name: string): ProducerMetrics {
-  const bound = countersOf(metrics, name);
+export function producerMetrics(metrics: Metrics, name: string, scope: Scope): ProducerMetrics {
+  const bound = countersOf(metrics, name, scope);
   const datumsOut = bound('mosaik.streams.sent.datums', 'Data sent to consumers, one for each consumer');
   const bytesOut = bound('mosaik.streams.sent.bytes', 'Bytes of data sent to consumers');
   const tooSlow = bound('mosaik.streams.too_slow', 'Consumers disconnected because they fell behind');
@@ -29,6 +29,7 @@ export function producerMetrics(metrics: Metrics, name: string): ProducerMetrics
   const consumers = metrics
     .gauge('mosaik.streams.consumers', { description: 'Consumers subscribed to a producer' })
     .with({ stream: name });
+  keepWhileOpen(consumers, scope);
   return {
     sent: (datums, bytes) => {
       datumsOut.add(datums);
@@ -40,8 +41,8 @@ export function producerMetrics(metrics: Metrics, name: string): ProducerMetrics
   };
 }
 
-export function consumerMetrics(metrics: Metrics, name: string): ConsumerMetrics {
-  const bound = countersOf(metrics, name);
+export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): ConsumerMetrics {
+  const bound = countersOf(metrics, name, scope);
   const datumsIn = bound('mosaik.streams.received.datums', 'Data received from producers');
   const bytesIn = bound('mosaik.streams.received.bytes', 'Bytes of data received from producers');
   const gaps = bound('mosaik.streams.gaps', 'Gaps seen by consumers');
@@ -59,6 +60,17 @@ export function consumerMetrics(metrics: Metrics, name: string): ConsumerMetrics
   };
 }
 
-function countersOf(metrics: Metrics, stream: string): (metric: string, description: string) => BoundCounter {
-  return (metric, description) => metrics.counter(metric, { description }).with({ stream });
+function countersOf(
+  metrics: Metrics,
+  stream: string,
+  scope: Scope,
+): (metric: string, description: string) => BoundCounter {
+  return (metric, description) =>
+    keepWhileOpen(metrics.counter(metric, { description }).with({ stream }), scope);
+}
+
+/** At the limit of its metric, another series can replace this one when all its scopes have closed. */
+function keepWhileOpen<Series extends BoundCounter | BoundGauge>(series: Series, scope: Scope): Series {
+  scope.onClose(series.observe(() => 0)[Symbol.dispose]);
+  return series;
 }

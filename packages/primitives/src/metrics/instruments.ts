@@ -59,6 +59,8 @@ export interface Histogram {
   with(labels: Labels): BoundHistogram;
   /** Removes the series with these labels. An OpenTelemetry SDK keeps what it has received. */
   remove(labels: Labels): void;
+  /** Sets whether another series may replace the one with these labels, when the metric has reached its limit of series. */
+  setIdle(labels: Labels, isIdle: boolean): void;
 }
 
 /** Current state of one series. */
@@ -305,6 +307,10 @@ class HistogramInstrument implements Histogram, Instrument {
 
   remove(labels: Labels): void {
     this.#series.delete(labels);
+  }
+
+  setIdle(labels: Labels, isIdle: boolean): void {
+    this.#series.setIdle(this.#series.get(labels), isIdle);
   }
 
   with(labels: Labels): BoundHistogram {

@@ -32,14 +32,14 @@ export function handlerMetrics(metrics: Metrics, name: string): HandlerMetrics {
     .with(labels);
   const refused = metrics.counter('mosaik.functions.refused', { description: 'Calls refused, by code' });
   durations.setIdle(labels, false);
-  const kept = errors.observe(() => 0);
+  errors.countOwner(1);
   return {
     handled: (durationMs) => handled.record(durationMs / 1000),
     thrown: () => errors.add(1),
     refused: (code) => count(refused, { function: name, code: String(code) }),
     release() {
       durations.setIdle(labels, true);
-      kept[Symbol.dispose]();
+      errors.countOwner(-1);
     },
   };
 }
@@ -53,5 +53,8 @@ export function callerMetrics(metrics: Metrics, name: string): CallerMetrics {
 
 /** Adds 1. At the limit of the metric, a new series replaces the one that has not counted for the longest time, because callers are never closed. */
 function count(counter: Counter, labels: Labels): void {
-  using _added = counter.with(labels).observe(() => 1);
+  const series = counter.with(labels);
+  series.countOwner(1);
+  series.add(1);
+  series.countOwner(-1);
 }

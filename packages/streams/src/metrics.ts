@@ -18,7 +18,7 @@ export interface ConsumerMetrics {
 }
 
 export function producerMetrics(metrics: Metrics, name: string, scope: Scope): ProducerMetrics {
-  const bound = countersOf(metrics, name, scope);
+  const bound = countersOf(metrics, name);
   const datumsOut = bound('mosaik.streams.sent.datums', 'Data sent to consumers, one for each consumer');
   const bytesOut = bound('mosaik.streams.sent.bytes', 'Bytes of data sent to consumers');
   const tooSlow = bound('mosaik.streams.too_slow', 'Consumers disconnected because they fell behind');
@@ -29,7 +29,7 @@ export function producerMetrics(metrics: Metrics, name: string, scope: Scope): P
   const consumers = metrics
     .gauge('mosaik.streams.consumers', { description: 'Consumers subscribed to a producer' })
     .with({ stream: name });
-  keepWhileOpen(consumers, scope);
+  ownWhileOpen([datumsOut, bytesOut, tooSlow, undelivered, consumers], scope);
   return {
     sent: (datums, bytes) => {
       datumsOut.add(datums);
@@ -42,7 +42,7 @@ export function producerMetrics(metrics: Metrics, name: string, scope: Scope): P
 }
 
 export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): ConsumerMetrics {
-  const bound = countersOf(metrics, name, scope);
+  const bound = countersOf(metrics, name);
   const datumsIn = bound('mosaik.streams.received.datums', 'Data received from producers');
   const bytesIn = bound('mosaik.streams.received.bytes', 'Bytes of data received from producers');
   const gaps = bound('mosaik.streams.gaps', 'Gaps seen by consumers');
@@ -50,6 +50,7 @@ export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): C
     'mosaik.streams.invalid',
     'Data that was read and could not be decoded, or that the schema refused. Unread data is not checked',
   );
+  ownWhileOpen([datumsIn, bytesIn, gaps, invalid], scope);
   return {
     received: (datums, bytes) => {
       datumsIn.add(datums);
@@ -60,17 +61,13 @@ export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): C
   };
 }
 
-function countersOf(
-  metrics: Metrics,
-  stream: string,
-  scope: Scope,
-): (metric: string, description: string) => BoundCounter {
-  return (metric, description) =>
-    keepWhileOpen(metrics.counter(metric, { description }).with({ stream }), scope);
+function countersOf(metrics: Metrics, stream: string): (metric: string, description: string) => BoundCounter {
+  return (metric, description) => metrics.counter(metric, { description }).with({ stream });
 }
 
-/** At the limit of its metric, another series can replace this one when all its scopes have closed. */
-function keepWhileOpen<Series extends BoundCounter | BoundGauge>(series: Series, scope: Scope): Series {
-  scope.onClose(series.observe(() => 0)[Symbol.dispose]);
-  return series;
+function ownWhileOpen(all: readonly (BoundCounter | BoundGauge)[], scope: Scope): void {
+  for (const series of all) series.countOwner(1);
+  scope.onClose(() => {
+    for (const series of all) series.countOwner(-1);
+  });
 }

@@ -9,8 +9,14 @@ export interface MetricOptions {
   readonly description?: string;
 }
 
+/** A series that can end with its owners, such as the consumers of a stream. */
+export interface OwnedSeries {
+  /** Counts an owner that begins (1) or ends (-1). After the last one, another series can replace this one at the limit of the metric. */
+  countOwner(change: 1 | -1): void;
+}
+
 /** A counter with fixed labels. Each call is one addition. */
-export interface BoundCounter {
+export interface BoundCounter extends OwnedSeries {
   add(value: number): void;
   /**
    * Adds the sum that `read` returns, which is called only when the metrics are read. After the disposal, the last sum remains
@@ -28,7 +34,7 @@ export interface Counter {
 }
 
 /** A gauge with fixed labels. */
-export interface BoundGauge {
+export interface BoundGauge extends OwnedSeries {
   set(value: number): void;
   /** Adds the value that `read` returns, which is called only when the metrics are read. Ends with the disposal. */
   observe(read: () => number): Disposable;
@@ -108,6 +114,8 @@ class NumberSeries implements BoundCounter, BoundGauge {
   readonly #keepsSum: boolean;
   readonly #table: SeriesTable<NumberSeries>;
   #own = 0;
+  /** Includes the observers. */
+  #owners = 0;
   /** Whether the table has removed this series. A caller may still hold it, so its calls go to the current series with its labels. */
   #isEvicted = false;
   /** Created when first needed, because most series have none. */
@@ -135,16 +143,25 @@ class NumberSeries implements BoundCounter, BoundGauge {
     else this.#own = value;
   }
 
+  countOwner(change: 1 | -1): void {
+    if (this.#isEvicted) {
+      this.#table.get(this.labels).countOwner(change);
+      return;
+    }
+    this.#owners += change;
+    this.#table.setIdle(this, this.#owners === 0);
+  }
+
   observe(read: () => number): Disposable {
     if (this.#isEvicted) return this.#table.get(this.labels).observe(read);
-    this.#table.setIdle(this, false);
     this.#observed ??= new Set();
+    if (!this.#observed.has(read)) this.countOwner(1);
     this.#observed.add(read);
     return {
       [Symbol.dispose]: () => {
         if (this.#observed?.delete(read) !== true) return;
         if (this.#keepsSum) this.#own += read();
-        this.#table.setIdle(this, this.#observed.size === 0);
+        this.countOwner(-1);
       },
     };
   }

@@ -152,14 +152,12 @@ function* piecesOfContainer(
 ): Generator<CapturedPiece, void, void> {
   const { key, depth, counter, writer } = place;
   const hasKeys = !(Array.isArray(container) || container instanceof Set);
-  // In a piece, an item is nested in two containers. Its decoder has the same limit as the state.
-  const itemDepth = Math.max(depth + 1, 2);
   // Finding that an object is large has listed its keys, which may take as long as a full piece.
   yield encodeNow([OPEN, kindOf(container), key], kindOf(container) === 0 ? 1 : 0);
   let left = PIECE_VALUES;
   for (const [at, item] of itemsOf(container, place)) {
-    if (hasKeys) writer.addKey(at, itemDepth);
-    const values = writer.add(item, itemDepth);
+    if (hasKeys) writer.addKey(at, depth + 1);
+    const values = writer.add(item, depth + 1);
     left = values === undefined ? 0 : budgetAfterKey(at, left, counter) - values;
     if (left > 0) continue;
     if (writer.size > 0) yield takeItems(writer, hasKeys);

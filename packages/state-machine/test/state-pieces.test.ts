@@ -13,7 +13,9 @@ import { commandEntry, open, run } from './support.ts';
 
 const listOf = <Item>(length: number, create: (index: number) => Item): Item[] =>
   Array.from({ length }, (_, index) => create(index));
-const nested = (depth: number): unknown[] => (depth === 1 ? [] : [nested(depth - 1)]);
+const nested = (depth: number, ...items: unknown[]): unknown[] =>
+  depth === 1 ? items : [nested(depth - 1, ...items)];
+const numbers = (): number[] => listOf(30_000, Number);
 
 function isAccepted(check: () => unknown): boolean {
   try {
@@ -31,10 +33,10 @@ function compareWriter(value: unknown): boolean {
   const writer = new StateWriter(counter, PIECE_VALUES);
   let values: number | undefined;
   const isWritten = isAccepted(() => {
-    values = writer.add(value, 1);
+    values = writer.add(value, 2);
     return [...writer.requireDistinct()];
   });
-  expect(isWritten).toBe(isAccepted(() => requireRestorable([value])));
+  expect(isWritten).toBe(isAccepted(() => requireRestorable([[value]])));
   if (!isWritten) return false;
   expect(values).toBe(PIECE_VALUES - counter.budgetAfter(value, PIECE_VALUES));
   expect(writer.take(new Uint8Array(0), false)()).toEqual(cborEncoder(STATE_LIMITS).encode([value]));
@@ -68,8 +70,8 @@ describe('the writer of a large state', () => {
   it.each<[string, boolean, unknown]>([
     ['a frozen object in two places', true, [frozen, frozen]],
     ['plain data of another realm', true, runInNewContext('({ list: [{ n: 1 }] })')],
-    ['arrays of the maximum depth', true, nested(511)],
-    ['deeper arrays', false, nested(512)],
+    ['arrays of the maximum depth', true, nested(510)],
+    ['deeper arrays', false, nested(511)],
     ['an object in two places', false, { first: shared, second: new Map([[shared, 1]]) }],
     ['a frozen Map in two places', false, [frozenMap, frozenMap]],
     ['a getter', false, Object.defineProperty({}, 'n', { get: () => 1, enumerable: true })],
@@ -141,16 +143,54 @@ describe('the snapshot of a large state', () => {
   });
 
   it('is only written if its pieces are not too deep for the decoder', async () => {
-    const stateWith = (depth: number) => [...listOf(30_000, Number), nested(depth)];
+    const stateWith = (depth: number) => [...numbers(), nested(depth)];
     const chunks = [...capturePieces(stateWith(510))];
     expect(await decodeState(ReadableStream.from(chunks))).toHaveLength(30_001);
     expect(() => [...capturePieces(stateWith(511))]).toThrow('nesting this deep');
   });
 
+  it.each<[string, () => object]>([
+    ['a Date', () => ({ before: numbers(), deep: nested(510, new Date(0)) })],
+    ['a large array', () => ({ before: listOf(90_000, Number), deep: nested(510, numbers()) })],
+    ['the key of a large value', () => new Map([[nested(511, 1), numbers()]])],
+  ])('can contain %s at the maximum depth', { tags: 'slow' }, async (_, create) => {
+    const restored = await decodeState(ReadableStream.from(capturePieces(create())));
+    expect(Object.getPrototypeOf(restored)).toBe(Object.getPrototypeOf(create()));
+  });
+
+  it('is refused before it has encoded many references to a large list', () => {
+    const settings = numbers().slice(0, 5_000);
+    const { pieces } = capturePieces([{ id: -1 }, ...listOf(3_000, (id) => ({ id, settings }))]);
+    let count = 0;
+    expect(() => {
+      for (const _ of pieces) count++;
+    }).toThrow('a second reference');
+    expect(count).toBe(1);
+  });
+
+  it('is refused without expanding a key whose parts occur twice', () => {
+    const key = listOf(60, Number).reduce<unknown[]>((part) => [part, part], []);
+    expect(() => [...capturePieces(new Map([[key, 1]]))]).toThrow('a second reference');
+  });
+
+  it('does not encode a large list once for each container around it', () => {
+    const lists = listOf(5, () =>
+      nested(
+        5,
+        listOf(10_000, (id) => [id > 0]),
+      ),
+    );
+    const examine = vi.spyOn(Object, 'getPrototypeOf');
+    Array.from(capturePieces(lists).pieces);
+    const examined = examine.mock.calls.length;
+    examine.mockRestore();
+    expect(examined).toBeLessThan(1.5 * 5 * 10_000);
+  });
+
   it.each([
-    ['still has', [], ['records', 30_000]],
-    ['no longer has', ['unshare'], []],
-  ])('fails for a second reference that the state %s at its end', async (_, later, path) => {
+    ['still has', [], ['records', 30_000], 'a second reference'],
+    ['no longer has', ['unshare'], [], 'a second reference to the same object (with the keys ["id"])'],
+  ])('fails for a second reference that the state %s at its end', async (_, later, path, text) => {
     const Records = machine({
       signature: 'test.records',
       initial: () => ({ records: listOf(30_000, (id) => ({ id })) }),
@@ -166,7 +206,7 @@ describe('the snapshot of a large state', () => {
     applier.apply([commandEntry(2, [run(1, 2, later)])]);
     await expect(Array.fromAsync(chunks)).rejects.toMatchObject({
       code: 'ERR_STATE_NOT_RESTORABLE',
-      message: expect.stringContaining('a second reference'),
+      message: expect.stringContaining(text),
       path,
     });
   });

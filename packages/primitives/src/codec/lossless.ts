@@ -7,9 +7,9 @@ export const DEPTH_MAX = 512;
 const BIGNUM_MIN = -BIGNUM_END;
 /**
  * Number of objects in a state whose properties are examined individually. This takes four times as long as the rest of the check, and
- * further objects are mostly of the same kinds.
+ * further objects are mostly of the same kinds. `StateWriter` examines fewer, so this check finds the path of each getter that it has refused.
  */
-export const EXAMINED_OBJECTS_MAX = 10_000;
+const EXAMINED_OBJECTS_MAX = 50_000;
 /** Maximum length of arrays that are examined for named properties, such as those of a `RegExpMatchArray`. */
 const EXAMINED_LENGTH_MAX = 100;
 

@@ -8,10 +8,11 @@ const SLICE_OBJECTS = 8_192;
 /** A shard with more objects is spread over up to {@link SETS_MAX} sets. Objects with the same content have the same shard. */
 const SET_OBJECTS = 65_536;
 const SETS_MAX = 4;
-/** One in this many objects is compared at once. Otherwise many references to one object could fill the memory with its encodings. */
-const SAMPLE_EVERY = 64;
-/** Size from which each typed array is compared at once, in bytes. */
-const SAMPLED_BYTES = 16 * 1024;
+/**
+ * An object with 2^10 values is compared at once, and a smaller one with a proportional probability. Otherwise many references to one
+ * object could fill the memory with its encodings.
+ */
+const SAMPLED_BITS = 10;
 
 /** Objects in their order, and the shard of each. The last part has empty slots. */
 interface Part {
@@ -27,6 +28,8 @@ interface Part {
  */
 export class SeenObjects {
   #size = 0;
+  /** State of a linear congruential generator (Numerical Recipes §7.1). A fixed stride could miss an object in each record. */
+  #random = 0;
   readonly #large = new Set<object>();
   readonly #samples = new Set<object>();
   readonly #parts: Part[] = [];
@@ -35,15 +38,16 @@ export class SeenObjects {
    * Returns false if the object is already known to be repeated.
    *
    * @param hash must be the same for each occurrence of the object.
+   * @param values the size of the object.
    */
-  add(object: object, hash: number): boolean {
+  add(object: object, hash: number, values: number): boolean {
     const at = this.#size++ % SLICE_OBJECTS;
     if (at === 0) this.#parts.push({ objects: new Array(SLICE_OBJECTS), shards: new Array(SLICE_OBJECTS) });
     const part = this.#parts[this.#parts.length - 1] as Part;
     part.objects[at] = object;
     part.shards[at] = Math.imul(hash, GOLDEN_RATIO) >>> (32 - SHARD_BITS);
-    const isSample =
-      at % SAMPLE_EVERY === 0 || (ArrayBuffer.isView(object) && object.byteLength >= SAMPLED_BYTES);
+    this.#random = (Math.imul(this.#random, 1_664_525) + 1_013_904_223) | 0;
+    const isSample = this.#random >>> (32 - SAMPLED_BITS) < values;
     return !isSample || addNew(this.#samples, object);
   }
 
@@ -52,15 +56,15 @@ export class SeenObjects {
     return addNew(this.#large, object);
   }
 
-  /** Searches for the repetitions that were not detected at once. The objects may have changed in the meantime. */
-  *hasRepetition(): Sliced<boolean> {
+  /** Returns a repeated object that was not detected at once, if there is one. The objects may have changed in the meantime. */
+  *findRepeated(): Sliced<object | undefined> {
     let examined = 0;
     for (const objects of yield* this.#takeShards()) {
       const setSize = Math.max(SET_OBJECTS, objects.length / SETS_MAX);
       const full = [this.#large];
       let current = new Set<object>();
       for (const object of objects) {
-        if (isInAny(full, object) || !addNew(current, object)) return true;
+        if (isInAny(full, object) || !addNew(current, object)) return object;
         if (current.size >= setSize) {
           full.push(current);
           current = new Set();
@@ -68,7 +72,7 @@ export class SeenObjects {
         if (++examined % SLICE_OBJECTS === 0) yield;
       }
     }
-    return false;
+    return undefined;
   }
 
   *#takeShards(): Sliced<object[][]> {

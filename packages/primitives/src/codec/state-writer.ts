@@ -7,13 +7,13 @@ import { ARRAY, BYTES, FALSE, MAP, NULL, TAG, TRUE, UNDEFINED } from './head.ts'
 import {
   containerFlaw,
   DEPTH_MAX,
-  EXAMINED_OBJECTS_MAX,
   errorOf,
   type Flaw,
   flaw,
   isShareable,
   LosslessCheck,
   propertyFlaw,
+  requireRestorable,
   SECOND_REFERENCE,
 } from './lossless.ts';
 import { SeenObjects } from './seen-objects.ts';
@@ -21,12 +21,22 @@ import { Tag, typedArrayTag } from './tags.ts';
 
 /** Length from which a string within an object is encoded later. */
 const DEFERRED_CHARACTERS = 128;
+/** Number of objects after which further items are not searched for getters. That search takes four times as long as the rest. */
+const EXAMINED_OBJECTS = 10_000;
+/** After a large item, further items are counted first, up to this multiple of its limit. Encoding a large item is wasted time. */
+const COUNTED_FIRST = 4;
+/** Number of containers around an item in a piece. Its decoder has the same limit of the depth as the state. */
+const PIECE_DEPTH = 2;
+/** More values than a key can have. Fractions of a value are still exact. */
+const KEY_VALUES_MAX = 2 ** 40;
+/** Number of keys by which an error describes an object. */
+const DESCRIBED_KEYS = 8;
 
 /** Measures the parts of a state in values. */
 export interface StateCounter {
   /** Returns the keys of an object, including those that are not enumerable. */
   keysOf(object: object): readonly string[];
-  /** Subtracts the number of values in a string or typed array from a budget. All other values count as one, besides their content. */
+  /** Subtracts the number of values in `value` from a budget. Only strings and typed arrays may count as more than one, besides their content. */
   budgetAfter(value: unknown, budget: number): number;
 }
 
@@ -48,19 +58,24 @@ export class StateWriter {
   readonly #out = new CborWriter();
   /** All pieces share this memory. During a full garbage collection of a large heap, each allocation takes up to 10 ms. */
   readonly #completed = new CborWriter();
-  /** Values that cannot change, and the offsets in `#out` at which their CBOR is missing. */
+  /** Values that cannot change, and the offsets in `#out` at which their CBOR is missing. Leading offsets of 0 are omitted. */
   #deferred: unknown[] = [];
   #offsets: number[] = [];
   /** Lengths of `#out` and `#deferred` after the last item. */
   #endOfBytes = 0;
   #endOfDeferred = 0;
-  /** The objects in the current key or item, and the hashes of their content. */
+  /** The objects in the current key or item, the hashes of their content, and their numbers of values. */
   readonly #objects: object[] = [];
   readonly #hashes: number[] = [];
+  readonly #sizes: number[] = [];
   #objectCount = 0;
   #earlierObjects = 0;
   /** Number of further values at which the current item is large. */
   #left = 0;
+  /** Depth of the deepest container in the current key and item. */
+  #deepest = 0;
+  /** Number of further values that are counted before they are encoded. */
+  #countedFirst = 0;
 
   /** @param largeValues number of values from which {@link StateWriter.add} refuses an object. */
   constructor(counter: StateCounter, largeValues: number) {
@@ -75,7 +90,9 @@ export class StateWriter {
 
   /** Adds the key of the next item. */
   addKey(key: unknown, depth: number): void {
-    this.#left = Number.POSITIVE_INFINITY;
+    // A key cannot be divided, and its second references would only be detected at its end.
+    if (this.#isLarge(key)) requireRestorable(key);
+    this.#left = KEY_VALUES_MAX;
     this.#write(key, depth);
     this.#rememberObjects();
   }
@@ -87,22 +104,26 @@ export class StateWriter {
    */
   add(item: unknown, depth: number): number | undefined {
     this.#left = this.#largeValues;
-    this.#write(item, depth);
+    if (this.#countedFirst > 0 && this.#isLarge(item)) this.#left = 0;
+    else this.#write(item, depth);
     if (this.#left <= 0 && typeof item === 'object') {
-      this.#out.seek(this.#endOfBytes);
-      this.#deferred.length = this.#offsets.length = this.#endOfDeferred;
-      this.#objectCount = 0;
+      this.#discardItem();
       return undefined;
     }
+    requireDepth(this.#deepest - depth + PIECE_DEPTH);
     this.#rememberObjects();
+    const values = this.#largeValues - this.#left;
+    this.#countedFirst -= values;
+    this.#deepest = 0;
     this.#endOfBytes = this.#out.end;
     this.#endOfDeferred = this.#deferred.length;
     this.size++;
-    return this.#largeValues - this.#left;
+    return values;
   }
 
   /** Checks a large object without its content, which the caller adds in parts. */
   addLarge(large: object, depth: number): void {
+    this.#countedFirst = COUNTED_FIRST * this.#largeValues;
     requireDepth(depth);
     requireNo(ArrayBuffer.isView(large) ? this.#leafCheck.flawIn(large, depth) : containerFlaw(large));
     if (!this.#seen.addLarge(large) && !isShareable(large)) requireNo(flaw(SECOND_REFERENCE));
@@ -131,9 +152,10 @@ export class StateWriter {
       out.raw(head);
       if (hasKeys) out.head(TAG, Tag.Map);
       out.head(hasKeys ? MAP : ARRAY, size);
+      const leading = deferred.length - offsets.length;
       let start = 0;
       for (const [at, value] of deferred.entries()) {
-        const end = offsets[at] as number;
+        const end = at < leading ? 0 : (offsets[at - leading] as number);
         if (end > start) out.span({ bytes, start, end });
         start = end;
         this.#writeDeferred(value);
@@ -146,7 +168,20 @@ export class StateWriter {
 
   /** Searches all keys and items for second references. Run it after the last item, when the state may change again. */
   *requireDistinct(): Sliced<void> {
-    if (yield* this.#seen.hasRepetition()) requireNo(flaw(SECOND_REFERENCE));
+    const repeated = yield* this.#seen.findRepeated();
+    if (repeated !== undefined) requireNo(flaw(`${SECOND_REFERENCE} (${describe(repeated)})`));
+  }
+
+  #isLarge(value: unknown): boolean {
+    return typeof value === 'object' && this.#counter.budgetAfter(value, this.#largeValues) <= 0;
+  }
+
+  #discardItem(): void {
+    const added = this.#deferred.length - this.#endOfDeferred;
+    this.#out.seek(this.#endOfBytes);
+    this.#deferred.length = this.#endOfDeferred;
+    this.#offsets.length = Math.max(0, this.#offsets.length - added);
+    this.#objectCount = this.#deepest = 0;
   }
 
   #writeDeferred(value: unknown): void {
@@ -158,7 +193,10 @@ export class StateWriter {
   #rememberObjects(): void {
     for (let at = 0; at < this.#objectCount; at++) {
       const object = this.#objects[at] as object;
-      if (!isShareable(object) && !this.#seen.add(object, this.#hashes[at] as number))
+      if (
+        !isShareable(object) &&
+        !this.#seen.add(object, this.#hashes[at] as number, this.#sizes[at] as number)
+      )
         requireNo(flaw(SECOND_REFERENCE));
     }
     this.#earlierObjects += this.#objectCount;
@@ -180,8 +218,11 @@ export class StateWriter {
     if (typeof value === 'string') {
       const { length } = value;
       this.#left = this.#counter.budgetAfter(value, this.#left);
-      if (length >= DEFERRED_CHARACTERS || !this.#out.text(value)) this.#defer(value);
-      return length + (value.charCodeAt(length >>> 1) << 8) + (value.charCodeAt(length - 1) << 16);
+      if (length < DEFERRED_CHARACTERS && this.#out.text(value))
+        return length + (value.charCodeAt(length >>> 1) << 8) + (value.charCodeAt(length - 1) << 16);
+      // Reading a character would copy a string that was built by concatenation.
+      this.#defer(value);
+      return length;
     }
     if (value === undefined || value === null || typeof value === 'boolean') {
       this.#left--;
@@ -199,14 +240,16 @@ export class StateWriter {
 
   #defer(value: unknown): void {
     this.#deferred.push(value);
-    this.#offsets.push(this.#out.end);
+    if (this.#out.end > 0) this.#offsets.push(this.#out.end);
   }
 
   #object(value: object, depth: number): number {
     requireDepth(depth);
+    const left = this.#left;
     const isLeaf = ArrayBuffer.isView(value) || value instanceof Date;
-    const hash = isLeaf ? this.#leaf(value) : this.#container(value, depth + 1);
+    const hash = isLeaf ? this.#leaf(value) : this.#container(value, depth);
     this.#objects[this.#objectCount] = value;
+    this.#sizes[this.#objectCount] = left - this.#left;
     this.#hashes[this.#objectCount++] = hash;
     return hash;
   }
@@ -233,10 +276,11 @@ export class StateWriter {
 
   #container(value: object, depth: number): number {
     this.#left--;
+    if (depth > this.#deepest) this.#deepest = depth;
     const isArray = Array.isArray(value);
-    if (!(isArray || value instanceof Map || value instanceof Set)) return this.#fields(value, depth);
+    if (!(isArray || value instanceof Map || value instanceof Set)) return this.#fields(value, depth + 1);
     requireNo(containerFlaw(value));
-    return isArray ? this.#array(value, depth) : this.#collection(value, depth);
+    return isArray ? this.#array(value, depth + 1) : this.#collection(value, depth + 1);
   }
 
   #fields(object: object, depth: number): number {
@@ -245,7 +289,7 @@ export class StateWriter {
     if (names.length >= this.#left) this.#left = 0;
     if (this.#left <= 0) return 0;
     requireNo(containerFlaw(object));
-    if (this.#earlierObjects < EXAMINED_OBJECTS_MAX)
+    if (this.#earlierObjects < EXAMINED_OBJECTS)
       for (const name of names) requireNo(propertyFlaw(object, name));
     this.#out.head(MAP, names.length);
     let hash = 0;
@@ -298,6 +342,12 @@ function headOf(value: boolean | null | undefined): number {
   if (value === undefined) return UNDEFINED;
   if (value === null) return NULL;
   return value ? TRUE : FALSE;
+}
+
+/** Describes an object that may no longer be in the state, so that its path is unknown. */
+function describe(object: object): string {
+  if (Object.getPrototypeOf(object) !== Object.prototype) return `of the type ${object.constructor?.name}`;
+  return `with the keys ${JSON.stringify(Object.keys(object).slice(0, DESCRIBED_KEYS))}`;
 }
 
 function mix(hash: number, part: number): number {

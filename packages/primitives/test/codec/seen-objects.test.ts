@@ -12,10 +12,10 @@ it('the check of a state finds a repeated object at once or in the final search,
     fc.property(additions, (added) => {
       const seen = new SeenObjects();
       const isAccepted = added.every(([at, isLarge]) =>
-        isLarge ? seen.addLarge(objects[at] as object) : seen.add(objects[at] as object, at % 7),
+        isLarge ? seen.addLarge(objects[at] as object) : seen.add(objects[at] as object, at % 7, 100),
       );
       const isDistinct = new Set(added.map(([at]) => at)).size === added.length;
-      expect(isAccepted && !runAtOnce(seen.hasRepetition())).toBe(isDistinct);
+      expect(isAccepted && runAtOnce(seen.findRepeated()) === undefined).toBe(isDistinct);
     }),
   );
 });
@@ -25,23 +25,27 @@ it.each([undefined, 1, 100_001])(
   (repeated) => {
     const objects = emptyObjects(150_000);
     const seen = new SeenObjects();
-    for (const object of objects) seen.add(object, 0);
-    if (repeated !== undefined) seen.add(objects[repeated] as object, 0);
+    for (const object of objects) seen.add(object, 0, 0);
+    if (repeated !== undefined) seen.add(objects[repeated] as object, 0, 0);
     const add = vi.spyOn(Set.prototype, 'add');
-    const isRepeated = runAtOnce(seen.hasRepetition());
+    const found = runAtOnce(seen.findRepeated());
     const sets = add.mock.contexts as Set<object>[];
     add.mockRestore();
-    expect(isRepeated).toBe(repeated !== undefined);
+    expect(found).toBe(objects[repeated ?? -1]);
     expect(sets.reduce((largest, { size }) => Math.max(largest, size), 0)).toBeLessThan(objects.length / 2);
   },
 );
 
-it('the check of a state notices at once if many references lead to one object', () => {
-  const [seen, shared] = [new SeenObjects(), {}];
-  expect(Array.from({ length: 100 }, () => seen.add(shared, 0))).toContain(false);
-});
+it.each([0, 1, 2, 3])(
+  'the check of a state notices at once if all records refer to one small object, after %d other objects',
+  (offset) => {
+    const [seen, shared] = [new SeenObjects(), {}];
+    const objects = [...emptyObjects(offset), ...emptyObjects(1_000).flatMap((record) => [shared, record])];
+    expect(objects.map((object) => seen.add(object, 0, 10))).toContain(false);
+  },
+);
 
-it('the check of a state notices at once if a large byte array occurs twice', () => {
-  const [seen, bytes] = [new SeenObjects(), new Uint8Array(100_000)];
-  expect([{}, bytes, bytes].map((object) => seen.add(object, 0))).toEqual([true, true, false]);
+it('the check of a state notices at once if an object with many values occurs twice', () => {
+  const [seen, shared] = [new SeenObjects(), {}];
+  expect([shared, shared].map((object) => seen.add(object, 0, 1_024))).toEqual([true, false]);
 });

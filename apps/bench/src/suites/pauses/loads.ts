@@ -7,6 +7,7 @@ import {
   type Producer,
   priorityQueue,
   register,
+  type StreamDefinition,
   space,
   stream,
 } from 'mosaik';
@@ -48,6 +49,8 @@ export const loads: Readonly<Record<string, Load>> = {
       return async () => await (await fetch(`${url}/metrics`)).body?.pipeTo(new WritableStream());
     },
   },
+  'create-producers-1000': newStreams((node, definition) => node.streams.producer(definition)),
+  'create-consumers-1000': newStreams((node, definition) => node.streams.consumer(definition)),
   'close-producers-1000': {
     async prepare(node) {
       const producers = await subscribedProducers(node, 1_000);
@@ -315,6 +318,16 @@ function readers(count: number, read: (node: Network, index: number) => Promise<
         await sliced(range(count), (index) => read(node, index));
         await node.store.close();
       };
+    },
+  };
+}
+
+/** Creates one end of 1,000 streams in one loop. */
+function newStreams(create: (node: Network, definition: StreamDefinition<string>) => unknown): Load {
+  return {
+    async prepare(node) {
+      const definitions = range(1_000).map((index) => stream<string>(`stream ${index}`));
+      return async () => definitions.map((definition) => create(node, definition));
     },
   };
 }

@@ -36,7 +36,7 @@ import { serveCalls } from './handler/serve.ts';
 import { handlerSettings } from './handler/settings.ts';
 import { FAILURES_PER_TURN, type Multiplexer } from './link/multiplexer.ts';
 import { callProtocol } from './link/protocol.ts';
-import { callerMetrics, handlerMetrics } from './metrics.ts';
+import { functionMetrics } from './metrics.ts';
 
 const WAKES_PER_TURN = 1_024;
 
@@ -142,7 +142,6 @@ export class FunctionsNode extends Closable implements Functions {
     const rules = [...definition.callersNeed, ...settings.ticketRules];
     const tickets = this.#options.discovery.checkTickets(rules, () => handler.reviewCallers());
     scope.onClose(() => tickets[Symbol.dispose]());
-    const metrics = handlerMetrics(this.#options.transport.metrics, name);
     const handler: HandlerNode = new HandlerNode({
       definition,
       run: run as RunCall,
@@ -153,9 +152,8 @@ export class FunctionsNode extends Closable implements Functions {
       scope,
       budgets: this.#budgets,
       log: this.#log,
-      metrics,
+      metrics: functionMetrics(this.#options.transport.metrics, name),
       withdraw: () => {
-        metrics.release();
         advertised[Symbol.dispose]();
         this.#handlers.delete(id);
         this.#handlersChanged(id);
@@ -182,7 +180,7 @@ export class FunctionsNode extends Closable implements Functions {
       isClosed: () => this.#refusesCalls,
       links: hasStream ? this.#streamLinks : this.#singleLinks,
       inFlight: (peer) => this.#singleLinks.inFlight(peer) + this.#streamLinks.inFlight(peer),
-      metrics: callerMetrics(this.#options.transport.metrics, definition.name),
+      metrics: functionMetrics(this.#options.transport.metrics, definition.name),
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,
       version: () => this.#version,

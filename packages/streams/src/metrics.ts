@@ -1,4 +1,4 @@
-import type { BoundCounter, BoundGauge, Metrics, Scope } from '@mosaik/primitives';
+import type { BoundCounter, Metrics } from '@mosaik/primitives';
 
 /** Metrics of the producer of one stream. They are updated for each block, not for each datum. */
 export interface ProducerMetrics {
@@ -17,7 +17,7 @@ export interface ConsumerMetrics {
   invalid(): void;
 }
 
-export function producerMetrics(metrics: Metrics, name: string, scope: Scope): ProducerMetrics {
+export function producerMetrics(metrics: Metrics, name: string): ProducerMetrics {
   const bound = countersOf(metrics, name);
   const datumsOut = bound('mosaik.streams.sent.datums', 'Data sent to consumers, one for each consumer');
   const bytesOut = bound('mosaik.streams.sent.bytes', 'Bytes of data sent to consumers');
@@ -29,7 +29,6 @@ export function producerMetrics(metrics: Metrics, name: string, scope: Scope): P
   const consumers = metrics
     .gauge('mosaik.streams.consumers', { description: 'Consumers subscribed to a producer' })
     .with({ stream: name });
-  ownWhileOpen([datumsOut, bytesOut, tooSlow, undelivered, consumers], scope);
   return {
     sent: (datums, bytes) => {
       datumsOut.add(datums);
@@ -41,7 +40,7 @@ export function producerMetrics(metrics: Metrics, name: string, scope: Scope): P
   };
 }
 
-export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): ConsumerMetrics {
+export function consumerMetrics(metrics: Metrics, name: string): ConsumerMetrics {
   const bound = countersOf(metrics, name);
   const datumsIn = bound('mosaik.streams.received.datums', 'Data received from producers');
   const bytesIn = bound('mosaik.streams.received.bytes', 'Bytes of data received from producers');
@@ -50,7 +49,6 @@ export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): C
     'mosaik.streams.invalid',
     'Data that was read and could not be decoded, or that the schema refused. Unread data is not checked',
   );
-  ownWhileOpen([datumsIn, bytesIn, gaps, invalid], scope);
   return {
     received: (datums, bytes) => {
       datumsIn.add(datums);
@@ -63,11 +61,4 @@ export function consumerMetrics(metrics: Metrics, name: string, scope: Scope): C
 
 function countersOf(metrics: Metrics, stream: string): (metric: string, description: string) => BoundCounter {
   return (metric, description) => metrics.counter(metric, { description }).with({ stream });
-}
-
-function ownWhileOpen(all: readonly (BoundCounter | BoundGauge)[], scope: Scope): void {
-  for (const series of all) series.countOwner(1);
-  scope.onClose(() => {
-    for (const series of all) series.countOwner(-1);
-  });
 }

@@ -22,7 +22,7 @@ import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { CallError, FunctionError } from '../errors.ts';
 import { type CallFailure, NOTHING } from '../link/frame.ts';
 import { ReceivedMessages } from '../link/received-messages.ts';
-import type { CallerMetrics } from '../metrics.ts';
+import type { FunctionMetrics } from '../metrics.ts';
 import { copyOfOptions, requireIterable } from './arguments.ts';
 import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
@@ -54,7 +54,7 @@ interface CallerNodeOptions {
   readonly links: CallLinks;
   /** Number of unanswered calls of all functions to a peer. */
   readonly inFlight: (peer: PeerInfo['peer']) => number;
-  readonly metrics: CallerMetrics;
+  readonly metrics: FunctionMetrics;
   /** Returns the known handlers of the function, this node included. */
   readonly handlers: () => readonly PeerInfo[];
   /** Changes with the catalog and with the handlers of this node. */

@@ -19,7 +19,7 @@ import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { FunctionError } from '../errors.ts';
 import { Attempt, ERROR_BYTES_MAX } from '../link/frame.ts';
 import type { IncomingCall } from '../link/incoming-call.ts';
-import type { HandlerMetrics } from '../metrics.ts';
+import type { FunctionMetrics } from '../metrics.ts';
 import { type AccessOptions, refusalOf, ticketRefusalOf } from './access.ts';
 import { CallQueue } from './call-queue.ts';
 import { type CallerCounts, CountsByCaller } from './caller-counts.ts';
@@ -39,7 +39,7 @@ interface HandlerNodeOptions extends AccessOptions {
   readonly hasOtherHandlers: () => boolean;
   readonly budgets: CallBudgets;
   readonly log: Log;
-  readonly metrics: HandlerMetrics;
+  readonly metrics: FunctionMetrics;
   /** Removes the function from the catalog entry of this node. */
   readonly withdraw: () => void;
 }

@@ -9,14 +9,8 @@ export interface MetricOptions {
   readonly description?: string;
 }
 
-/** A series that can end with its owners, such as the consumers of a stream. */
-export interface OwnedSeries {
-  /** Counts an owner that begins (1) or ends (-1). After the last one, another series can replace this one at the limit of the metric. */
-  countOwner(change: 1 | -1): void;
-}
-
 /** A counter with fixed labels. Each call is one addition. */
-export interface BoundCounter extends OwnedSeries {
+export interface BoundCounter {
   add(value: number): void;
   /**
    * Adds the sum that `read` returns, which is called only when the metrics are read. After the disposal, the last sum remains
@@ -34,7 +28,7 @@ export interface Counter {
 }
 
 /** A gauge with fixed labels. */
-export interface BoundGauge extends OwnedSeries {
+export interface BoundGauge {
   set(value: number): void;
   /** Adds the value that `read` returns, which is called only when the metrics are read. Ends with the disposal. */
   observe(read: () => number): Disposable;
@@ -65,8 +59,6 @@ export interface Histogram {
   with(labels: Labels): BoundHistogram;
   /** Removes the series with these labels. An OpenTelemetry SDK keeps what it has received. */
   remove(labels: Labels): void;
-  /** Sets whether another series may replace the one with these labels, when the metric has reached its limit of series. */
-  setIdle(labels: Labels, isIdle: boolean): void;
 }
 
 /** Current state of one series. */
@@ -114,8 +106,6 @@ class NumberSeries implements BoundCounter, BoundGauge {
   readonly #keepsSum: boolean;
   readonly #table: SeriesTable<NumberSeries>;
   #own = 0;
-  /** Includes the observers. */
-  #owners = 0;
   /** Whether the table has removed this series. A caller may still hold it, so its calls go to the current series with its labels. */
   #isEvicted = false;
   /** Created when first needed, because most series have none. */
@@ -143,25 +133,16 @@ class NumberSeries implements BoundCounter, BoundGauge {
     else this.#own = value;
   }
 
-  countOwner(change: 1 | -1): void {
-    if (this.#isEvicted) {
-      this.#table.get(this.labels).countOwner(change);
-      return;
-    }
-    this.#owners += change;
-    this.#table.setIdle(this, this.#owners === 0);
-  }
-
   observe(read: () => number): Disposable {
     if (this.#isEvicted) return this.#table.get(this.labels).observe(read);
+    this.#table.setIdle(this, false);
     this.#observed ??= new Set();
-    if (!this.#observed.has(read)) this.countOwner(1);
     this.#observed.add(read);
     return {
       [Symbol.dispose]: () => {
         if (this.#observed?.delete(read) !== true) return;
         if (this.#keepsSum) this.#own += read();
-        this.countOwner(-1);
+        this.#table.setIdle(this, this.#observed.size === 0);
       },
     };
   }
@@ -324,10 +305,6 @@ class HistogramInstrument implements Histogram, Instrument {
 
   remove(labels: Labels): void {
     this.#series.delete(labels);
-  }
-
-  setIdle(labels: Labels, isIdle: boolean): void {
-    this.#series.setIdle(this.#series.get(labels), isIdle);
   }
 
   with(labels: Labels): BoundHistogram {

@@ -236,7 +236,7 @@ export class StreamsNode extends Closable implements Streams {
     const produced: Produced = {
       node: node as unknown as ProducerNode<never>,
       options: options as ProducerOptions<never>,
-      advertised: discovery.advertise({ kind: 'stream', id, name }),
+      advertised: closingOnError(scope, () => discovery.advertise({ kind: 'stream', id, name })),
       handles: new Set(),
     };
     this.#produced.set(id, produced);

@@ -1,6 +1,6 @@
 import { ClosedError } from '@mosaik/primitives';
 import { expect, it, vi } from 'vitest';
-import { stream } from '../src/index.ts';
+import { type Consumer, stream } from '../src/index.ts';
 import { inWorld, type Node, startNodes } from './support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
@@ -63,4 +63,17 @@ it('consumers that are created together share their wait for the next turn', () 
     const yieldTo = vi.spyOn(transport.runtime, 'yieldTo');
     Array.from({ length: 100 }, () => streams.consumer(Numbers));
     expect(yieldTo).toHaveBeenCalledOnce();
+  }));
+
+it('why() of a consumer does not run the predicates of onlineWhen, which may call it', () =>
+  withNode(async ({ streams }) => {
+    const isSuitable = vi.fn(() => consumer.why() !== undefined);
+    const consumer: Consumer<number> = streams.consumer(Numbers, {
+      onlineWhen: (subscribed) => subscribed.where(isSuitable),
+    });
+    await streams.producer(Numbers).send(7);
+    await consumer.when().online().wait();
+    isSuitable.mockClear();
+    expect(consumer.why().isOnline).toBe(true);
+    expect(isSuitable).not.toHaveBeenCalled();
   }));

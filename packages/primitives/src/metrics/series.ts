@@ -63,7 +63,7 @@ export class SeriesTable<Series extends { readonly labels: Labels; onEvicted?():
   #keyOf(labels: Labels): string {
     const names = Object.keys(labels);
     this.#firstName ??= names[0];
-    const value = names.length === 1 && labels[this.#firstName as string];
+    const value = names.length === 1 && names[0] === this.#firstName && labels[this.#firstName as string];
     if (typeof value === 'string' && value[0] !== '[') return value;
     return JSON.stringify(names.sort().map((name) => [name, labels[name]]));
   }

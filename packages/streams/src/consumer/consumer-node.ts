@@ -70,6 +70,8 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   #candidates: readonly PeerInfo[] = [];
   #producersKnown = 0;
   #again: Timer | undefined;
+  /** Last result of `onlineWhen`, whose predicates may call `why()`. Undefined without that option. */
+  #isOnline: boolean | undefined;
   /** Data received by subscriptions that have ended. */
   #datums = 0;
   #bytes = 0;
@@ -96,12 +98,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
         safeCall(scope, 'prefer', { call: () => requireSynchronous('prefer', prefer(a, b)), otherwise: 0 }));
     this.#selection = new Selection(settings.maxProducers, compare);
     // An invalid `onlineWhen` fails here, and the errors of its predicates are reported although no caller waits for it.
-    if (settings.onlineWhen !== undefined)
-      scope.onClose(
-        this.when()
-          .online()
-          .subscribe(() => {}),
-      );
+    if (settings.onlineWhen !== undefined) this.#watchOnline();
     const rules = [...definition.producersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(rules, () => this.evaluate());
     scope.onClose(() => this.#tickets[Symbol.dispose]());
@@ -180,7 +177,18 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   get isOnline(): boolean {
-    return this.when().online().isMet;
+    return this.#isOnline ?? this.when().online().isMet;
+  }
+
+  #watchOnline(): void {
+    const online = this.when().online();
+    this.#isOnline = false;
+    this.#options.scope.onClose(
+      online.subscribe((isMet) => {
+        this.#isOnline = isMet;
+      }),
+    );
+    this.#isOnline = online.isMet;
   }
 
   get isolation(): string | undefined {

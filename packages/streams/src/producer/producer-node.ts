@@ -173,7 +173,7 @@ export class ProducerNode<In> {
   /** Compiles the criteria of a peer, or returns why they are refused. */
   compile(peer: PeerId, compile: () => Selector): Selector | SubscriptionRefusal {
     return this.settings.disconnectLagging
-      ? this.#accounts.compile(peer, this.#fanout.channels, compile)
+      ? this.#accounts.compile(peer, this.#fanout().channels, compile)
       : compile();
   }
 
@@ -206,7 +206,8 @@ export class ProducerNode<In> {
   }
 
   flushed(options?: WaitOptions): Promise<void> {
-    return this.#fanout.flushed(options).then(() => this.#shares?.flushed(options));
+    const dispatched = this.#fanout().flushed(options);
+    return dispatched.then(() => this.#shares?.flushed(options));
   }
 
   /** Delivers the accepted data, ends the stream for its consumers after `turn`, and releases all resources. Called once. */
@@ -214,14 +215,15 @@ export class ProducerNode<In> {
     this.stopAccepting();
     void turn.then(() => this.#scope.after(FINISH_MS, () => this.#shares?.abandon()));
     const ended = this.#shares?.ended('was closed');
-    const finished = this.#createdFanout ? finishOrAlert(this.#fanout, this.definition.name, turn) : turn;
+    const finished = this.#createdFanout ? finishOrAlert(this.#fanout(), this.definition.name, turn) : turn;
     await Promise.all([ended, finished, this.sendQueue.close(this.#sends)]);
     await this.#undelivered?.reporting;
     await this.#scope.close();
     this.#changes.close();
   }
 
-  get #fanout(): Fanout {
+  /** V8 calls its runtime for each read of a private getter. */
+  #fanout(): Fanout {
     this.#createdFanout ??= this.#newFanout(undefined);
     return this.#createdFanout;
   }
@@ -262,30 +264,30 @@ export class ProducerNode<In> {
     const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
     const taken = (datum: unknown, bytes: number): Promise<void> | undefined => {
       this.#count(1, bytes);
-      return this.#fanout.taken(datum) ?? this.#fanout.congestion ?? this.#fanout.nextTurn;
+      return this.#fanout().taken(datum) ?? this.#fanout().congestion ?? this.#fanout().nextTurn;
     };
     // Functions instead of getters, with which each access to the object would be slow.
     return {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
-      isOpen: () => this.#isOnline && !this.#fanout.isHeld && !isOver(),
+      isOpen: () => this.#isOnline && !this.#fanout().isHeld && !isOver(),
       isOver,
       isReadingDatum: () => this.#createdFanout?.isReadingDatum === true,
       hasJournal: () => this.journal !== undefined,
-      nextTurn: () => this.#fanout.nextTurn,
+      nextTurn: () => this.#fanout().nextTurn,
       congestion: () => this.#createdFanout?.congestion,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
-        const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;
+        const isRestored = this.#fanout().hasCriteria && this.definition.codec === datumCodec;
         const sent = isRestored ? datumCodec.decode(encoded) : datum;
-        this.#fanout.append(encoded, trace);
+        this.#fanout().append(encoded, trace);
         return taken(sent, encoded.length);
       },
-      encode: (datum) => this.#fanout.encode(datum, this.definition.codec),
+      encode: (datum) => this.#fanout().encode(datum, this.definition.codec),
       taken,
       fill: (batch, count) => {
         const { accepted } = batch;
         const limit = Math.min(count, this.#sends.untilClock);
-        const bytes = this.#fanout.fill(batch, this.definition.codec, limit);
+        const bytes = this.#fanout().fill(batch, this.definition.codec, limit);
         this.#count(batch.accepted - accepted, bytes);
       },
       setWanted: (isWanted) => this.#createdFanout?.setWanted(isWanted),
@@ -302,7 +304,7 @@ export class ProducerNode<In> {
     if (this.#isClosed) return new ProducerClosedError(this.definition.name, datum);
     if (this.#failure !== undefined) return new JournalFailedError(datum, this.#failure);
     if (!this.#isOnline) return new OfflineError(datum, this.when.online().description);
-    return this.#fanout.isHeld ? new FullError(datum) : undefined;
+    return this.#fanout().isHeld ? new FullError(datum) : undefined;
   }
 
   #subscribers(): Parameters<typeof peerCondition>[0] {
@@ -349,8 +351,7 @@ export class ProducerNode<In> {
   }
 
   #open(request: SubscriptionRequest, shareStalledMs?: (nowMs: number) => number): void {
-    const { link, info } = request;
-    const fanout = this.#fanout;
+    const [{ link, info }, fanout] = [request, this.#fanout()];
     fanout.sealAll();
     this.#capacity.addCriteria(request);
     const account = this.#accounts.of(info.peer);
@@ -378,7 +379,7 @@ export class ProducerNode<In> {
     this.#changed();
   }
 
-  #remove(channel: Subscriber, fanout = this.#fanout): void {
+  #remove(channel: Subscriber, fanout = this.#fanout()): void {
     if (fanout.remove(channel)) this.#changed();
   }
 

@@ -271,8 +271,8 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
    */
   transferLeadership(to?: PeerId, options?: WaitOptions): Promise<void>;
   /**
-   * Closes this member. It waits up to two election timeouts for its pending commands, unless the group has no quorum. The remaining ones fail
-   * with {@link GroupClosedError}. Then it transfers leadership.
+   * Closes this member. It waits up to two election timeouts for its pending commands, unless the group has no quorum, and longer
+   * while they wait for a snapshot. The remaining ones fail with {@link GroupClosedError}. Then it transfers leadership.
    *
    * A member with its log on disk keeps its vote, so that it can return without a change of configuration. With `forGood`, or with a log in
    * memory, the other members first remove it from the group. Each of these waits is limited by `leaveTimeoutMs`, and ends when `signal` is

@@ -23,6 +23,7 @@ const STATES = {
   '1GB-state': { kind: 'keyValue', keys: 1_000_000, storage: 'memory' },
   '1GB-sqlite': { kind: 'keyValue', keys: 1_000_000, storage: 'sqlite' },
   '1GB-map': { kind: 'map', keys: 1_000_000, storage: 'memory' },
+  '1GB-machine': { kind: 'machine', keys: 1_000_000, storage: 'memory' },
 } as const satisfies Record<string, Setup>;
 const SMALL_KEYS = 100;
 /** Number of writes to the small state, enough for several snapshots. */

@@ -22,6 +22,10 @@ export class MarkingMonitor {
   /** Their growth at the last call of {@link MarkingMonitor.mayBeMarking}. */
   #growthBytes = 0;
 
+  get growthBytes(): number {
+    return this.#growthBytes;
+  }
+
   /** Records the current size of all buffers. */
   recordBuffers(bytes: number): void {
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);

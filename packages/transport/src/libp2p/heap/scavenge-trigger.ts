@@ -1,4 +1,5 @@
 import { systemRuntime } from '@mosaik/primitives';
+import { BufferLimit } from './buffer-limit.ts';
 import { MarkingMonitor } from './marking-monitor.ts';
 
 const MIB = 1024 * 1024;
@@ -10,10 +11,8 @@ const CHECK_BYTES_MAX = 2 * MIB;
 /** Growth of all buffers at which they are collected. V8 starts a full collection at 8 MiB or more, and at a tenth of a large heap. */
 const GROWTH_BYTES_MIN = 4 * MIB;
 const GROWTH_HEAP_SHARE = 1 / 20;
-/** From this size on, that share is too close to the 64 MiB that V8 allows in any heap. A flag removes this limit. */
-const HUGE_HEAP_BYTES = process.execArgv.some((flag) => /^--external.memory.accounted/.test(flag))
-  ? Number.POSITIVE_INFINITY
-  : 640 * MIB;
+/** From this size on, that share is too close to the 64 MiB that V8 allows in any heap, unless that limit is lifted. */
+const HUGE_HEAP_BYTES = 640 * MIB;
 /** The growth in such a heap. A full collection takes about a second there, so most of the limit is left for backlogs and bursts. */
 const HUGE_HEAP_GROWTH_BYTES = 12 * MIB;
 /** Size of a heap from which a forced full collection is worse than a late scavenge. */
@@ -21,6 +20,8 @@ const LARGE_HEAP_BYTES = 32 * MIB;
 
 /** The parts of a JavaScript heap that {@link ScavengeTrigger} needs. */
 export interface Heap {
+  /** Whether buffers may grow by more than 64 MiB between full collections. */
+  readonly isLimitLifted?: () => boolean;
   /** Returns the sizes of all objects and of all buffers, including unused ones that were not collected yet. */
   sizes(): { readonly objectBytes: number; readonly bufferBytes: number };
   /** Does nothing while a full collection may be running, which frees the buffers, too. */
@@ -56,8 +57,8 @@ export class ScavengeTrigger {
       Math.min(CHECK_HEAP_SHARE * objectBytes, CHECK_BYTES_MAX),
     );
     this.#baseBytes = Math.min(this.#baseBytes, bufferBytes);
-    const growthBytes =
-      objectBytes < HUGE_HEAP_BYTES ? GROWTH_HEAP_SHARE * objectBytes : HUGE_HEAP_GROWTH_BYTES;
+    const isNearLimit = objectBytes >= HUGE_HEAP_BYTES && this.#heap.isLimitLifted?.() !== true;
+    const growthBytes = isNearLimit ? HUGE_HEAP_GROWTH_BYTES : GROWTH_HEAP_SHARE * objectBytes;
     if (bufferBytes - this.#baseBytes < Math.max(GROWTH_BYTES_MIN, growthBytes)) return;
     this.#heap.scavenge();
     this.#baseBytes = bufferBytes;
@@ -65,11 +66,13 @@ export class ScavengeTrigger {
 }
 
 const marking = new MarkingMonitor();
+const bufferLimit = new BufferLimit();
 let collect: NodeJS.GCFunction | undefined;
 let isScheduled = false;
 
 /** The heap of this thread. It loads `node:v8` on demand, because that would add 2 ms to each start. */
 export const v8Heap: Heap = {
+  isLimitLifted: () => bufferLimit.isLifted,
   sizes() {
     const statistics = process.getBuiltinModule('node:v8').getHeapStatistics();
     marking.recordBuffers(statistics.external_memory);
@@ -87,7 +90,10 @@ export const v8Heap: Heap = {
 function scavengeUnlessMarking(): void {
   isScheduled = false;
   collect ??= collectorOfNewContext() ?? exposeCollector();
-  if (!marking.mayBeMarking(v8Heap.sizes().bufferBytes)) collect?.({ type: 'minor' });
+  const { objectBytes, bufferBytes } = v8Heap.sizes();
+  const mayBeMarking = marking.mayBeMarking(bufferBytes);
+  const hasStarted = bufferLimit.update(objectBytes, marking.growthBytes, mayBeMarking);
+  if (!mayBeMarking && !hasStarted) collect?.({ type: 'minor' });
 }
 
 function collectorOfNewContext(): NodeJS.GCFunction | undefined {

@@ -22,6 +22,8 @@ const LARGE_HEAP_BYTES = 32 * MIB;
 export interface Heap {
   /** Whether buffers may grow by more than 64 MiB between full collections. */
   readonly isLimitLifted?: () => boolean;
+  /** Called for each sent or received chunk. */
+  readonly recordTraffic?: () => void;
   /** Returns the sizes of all objects and of all buffers, including unused ones that were not collected yet. */
   sizes(): { readonly objectBytes: number; readonly bufferBytes: number };
   /** Does nothing while a full collection may be running, which frees the buffers, too. */
@@ -46,6 +48,7 @@ export class ScavengeTrigger {
 
   /** Counts sent or received bytes. Runs no scavenge while the buffers are freed in time without it. */
   count(bytes: number): void {
+    this.#heap.recordTraffic?.();
     this.#bytesUntilCheck -= bytes;
     if (this.#bytesUntilCheck <= 0) this.#check();
   }
@@ -66,13 +69,14 @@ export class ScavengeTrigger {
 }
 
 const marking = new MarkingMonitor();
-const bufferLimit = new BufferLimit();
+const bufferLimit = new BufferLimit(marking);
 let collect: NodeJS.GCFunction | undefined;
 let isScheduled = false;
 
 /** The heap of this thread. It loads `node:v8` on demand, because that would add 2 ms to each start. */
 export const v8Heap: Heap = {
   isLimitLifted: () => bufferLimit.isLifted,
+  recordTraffic: () => bufferLimit.recordTraffic(),
   sizes() {
     const statistics = process.getBuiltinModule('node:v8').getHeapStatistics();
     marking.recordBuffers(statistics.external_memory);
@@ -90,10 +94,7 @@ export const v8Heap: Heap = {
 function scavengeUnlessMarking(): void {
   isScheduled = false;
   collect ??= collectorOfNewContext() ?? exposeCollector();
-  const { objectBytes, bufferBytes } = v8Heap.sizes();
-  const mayBeMarking = marking.mayBeMarking(bufferBytes);
-  const hasStarted = bufferLimit.update(objectBytes, marking.growthBytes, mayBeMarking);
-  if (!mayBeMarking && !hasStarted) collect?.({ type: 'minor' });
+  if (!bufferLimit.check()) collect?.({ type: 'minor' });
 }
 
 function collectorOfNewContext(): NodeJS.GCFunction | undefined {

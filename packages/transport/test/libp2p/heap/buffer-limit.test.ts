@@ -4,63 +4,88 @@ import { expect, it } from 'vitest';
 
 const MODULE = new URL('../../../src/libp2p/heap/scavenge-trigger.ts', import.meta.url);
 const HEAP_MIB = 400;
-const RECEIVED_MIB = 1_000;
 
-interface Measured {
-  readonly mibPerCollection: number;
-  /** Highest size of all buffers. */
-  readonly peakMib: number;
-  /** Whether the flags of V8 were changed at that time, and after the heap has become small. */
-  readonly hasOtherFlags: readonly [whileLarge: boolean, whileSmall: boolean];
-}
-
-/** Receives messages beside a large heap, in a process that keeps the last 50 MiB of them. */
-async function receive(...flags: string[]): Promise<Measured> {
+/**
+ * Runs steps in a process with a large heap, and returns their `result`. `allocate` keeps the last 50 MiB of its buffers, and counts them as
+ * traffic unless they are `quiet`. `tick` runs the timer of the limit.
+ */
+async function beside<Result>(steps: string, ...flags: string[]): Promise<Result> {
   const program = `
     const { scavenges } = await import(${JSON.stringify(MODULE)});
-    const [profiler, tag] = [new v8.GCProfiler(), v8.cachedDataVersionTag()];
+    const { mock } = await import('node:test');
+    const turn = timers.promises.setImmediate;
+    mock.timers.enable({ apis: ['setTimeout'] });
+    const tick = () => mock.timers.tick(200);
+    const tag = v8.cachedDataVersionTag();
+    const isFlagSet = () => tag !== v8.cachedDataVersionTag();
     globalThis.objects = Array.from({ length: ${HEAP_MIB} }, () => new Array(131_072).fill(0.5));
     const kept = [];
-    let [kind, peakMib] = [0, 0];
+    let [kind, result] = [0, undefined];
     new PerformanceObserver((list) => (kind = list.getEntries().at(-1).detail.kind)).observe({ type: 'gc' });
-    async function receive(mib) {
+    async function allocate(mib, quiet = false) {
+      const profiler = new v8.GCProfiler();
+      let peakMib = 0;
+      profiler.start();
       for (let index = 0; index < mib; index++) {
         kept[index % 50] = new Uint8Array(2 ** 20);
-        scavenges.count(2 ** 20);
+        if (!quiet) scavenges.count(2 ** 20);
+        else if (index % 20 === 0) tick();
         peakMib = Math.max(peakMib, v8.getHeapStatistics().external_memory / 2 ** 20);
         // Otherwise the result would depend on the speed of marking.
-        do await timers.promises.setImmediate();
+        do await turn();
         while (kind === perf_hooks.constants.NODE_PERFORMANCE_GC_INCREMENTAL);
       }
+      const full = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact');
+      return { mibPerCollection: mib / Math.max(1, full.length), peakMib, isFlagSet: isFlagSet() };
     }
     gc();
-    profiler.start();
-    await receive(${RECEIVED_MIB});
-    const full = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact');
-    const measured = { mibPerCollection: ${RECEIVED_MIB} / full.length, peakMib };
-    const hasOtherFlags = [tag !== v8.cachedDataVersionTag()];
-    globalThis.objects = undefined;
-    gc();
-    await receive(200);
-    gc();
-    for (let turn = 0; turn < 3; turn++) await timers.promises.setImmediate();
-    hasOtherFlags.push(tag !== v8.cachedDataVersionTag());
-    process.stdout.write(JSON.stringify({ ...measured, hasOtherFlags }));`;
+    ${steps}
+    process.stdout.write(JSON.stringify(result));`;
   const common = ['--expose-gc', '--single-threaded-gc', '--max-old-space-size=2048', '--input-type=module'];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, [...common, ...flags, '-e', program]);
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [
+    ...common,
+    ...flags,
+    '-e',
+    program,
+  ]);
   expect(stderr).toBe('');
   return JSON.parse(stdout);
 }
 
-it('lets buffers grow by half of a large heap between full collections, and resets the flag of V8 in a small one', async () => {
-  const { mibPerCollection, peakMib, hasOtherFlags } = await receive();
+interface Allocated {
+  readonly mibPerCollection: number;
+  /** Highest size of all buffers. */
+  readonly peakMib: number;
+  readonly isFlagSet: boolean;
+}
+
+it.each([
+  ['received data', 'result = await allocate(1_000);'],
+  ['buffers of the program without traffic', 'await allocate(100); result = await allocate(1_000, true);'],
+])('lets %s grow by half of a large heap between full collections', async (_, steps) => {
+  const { mibPerCollection, peakMib, isFlagSet } = await beside<Allocated>(steps);
   expect(mibPerCollection).toBeGreaterThan(0.35 * HEAP_MIB);
-  expect(peakMib).toBeLessThan(0.8 * HEAP_MIB);
-  expect(hasOtherFlags).toEqual([true, false]);
+  expect(peakMib).toBeLessThan(0.85 * HEAP_MIB);
+  expect(isFlagSet).toBe(true);
 });
 
-it('leaves the limit for buffers to V8 if the process has turned the flag off', async () => {
-  const { mibPerCollection, hasOtherFlags } = await receive('--no-external-memory-accounted-in-global-limit');
-  expect(mibPerCollection).toBeLessThan(0.25 * HEAP_MIB);
-  expect(hasOtherFlags).toEqual([false, false]);
+it.each([
+  ['the heap has become small', 'globalThis.objects = undefined; gc(); tick();'],
+  ['there was no traffic for 30 s', 'for (let count = 0; count < 150; count++) tick();'],
+  [
+    'the buffers approach the global limit of V8',
+    'globalThis.pool = new ArrayBuffer(2_800 * 2 ** 20); gc(); await turn(); tick();',
+  ],
+])('resets the flag of V8 when %s', async (_, change) => {
+  const steps = `await allocate(100); const before = isFlagSet(); ${change} result = [before, isFlagSet()];`;
+  expect(await beside(steps)).toEqual([true, false]);
 });
+
+it.for(['--no-external-memory-accounted-in-global-limit', '--max-old-space-size=700'])(
+  'leaves the limit for buffers to V8 with %s',
+  async (flag) => {
+    const { mibPerCollection, isFlagSet } = await beside<Allocated>('result = await allocate(400);', flag);
+    expect(mibPerCollection).toBeLessThan(0.3 * HEAP_MIB);
+    expect(isFlagSet).toBe(false);
+  },
+);

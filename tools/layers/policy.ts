@@ -35,8 +35,9 @@ export const worldFiles: readonly string[] = [
   // End the process, for which no `Runtime` exists.
   'packages/mosaik/src/signals.ts',
   'packages/mosaik/src/closed-errors.ts',
-  // Measures the process, not the node.
+  // Measure the process, not the node.
   'packages/mosaik/src/prometheus/process-metrics.ts',
+  'packages/transport/src/libp2p/heap/buffer-limit.ts',
   // Blocks a worker thread until a test releases it, to simulate a slow disk. It sets no timer.
   'packages/sqlite/src/pause-failpoint.ts',
 ];

@@ -68,9 +68,11 @@ export class BufferLimit {
   }
 
   #schedule(isNeeded: boolean): void {
-    clearTimeout(this.#timer);
-    // A timer of the runtime would keep the process alive.
-    this.#timer = isNeeded ? setTimeout(() => this.#onTimer(), CHECK_MS).unref() : undefined;
+    if (!isNeeded) clearInterval(this.#timer);
+    // A timer of the runtime would keep the process alive. The simulator refuses new timers while it runs.
+    this.#timer = isNeeded
+      ? (this.#timer ?? setInterval(() => this.#onTimer(), CHECK_MS).unref())
+      : undefined;
   }
 
   #onTimer(): void {

@@ -14,7 +14,7 @@ async function beside<Result>(steps: string, ...flags: string[]): Promise<Result
     const { scavenges } = await import(${JSON.stringify(MODULE)});
     const { mock } = await import('node:test');
     const turn = timers.promises.setImmediate;
-    mock.timers.enable({ apis: ['setTimeout'] });
+    mock.timers.enable({ apis: ['setInterval'] });
     const tick = () => mock.timers.tick(200);
     const tag = v8.cachedDataVersionTag();
     const isFlagSet = () => tag !== v8.cachedDataVersionTag();

@@ -68,7 +68,7 @@ catalog:
   vitest: 5.1.2
   weald: 1.1.3
   yaml: 2.9.1
-  zod: 4.7.3
+  zod: 4.7.4
 
 catalogMode: strict
 

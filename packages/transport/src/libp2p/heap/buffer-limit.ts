@@ -35,6 +35,8 @@ export class BufferLimit {
   /** Runs while this class controls the flag. */
   #timer: NodeJS.Timeout | undefined;
   #quietChecks = 0;
+  /** Whether the last check has tried to start a collection. V8 ignores that below an earlier peak of the buffers, so the next one allows a scavenge. */
+  #hasTried = false;
 
   constructor(marking: MarkingMonitor) {
     this.#marking = marking;
@@ -60,7 +62,8 @@ export class BufferLimit {
       maySetFlag();
     this.#schedule(isInControl);
     const { growthBytes } = this.#marking;
-    const isDue = isInControl && !mayBeMarking && growthBytes >= allowedBytes / 2;
+    const isDue = isInControl && !mayBeMarking && !this.#hasTried && growthBytes >= allowedBytes / 2;
+    this.#hasTried = isDue;
     if (isDue) this.#startCollection();
     // Beyond the allowed growth, V8's own limit slows the program until the collection has ended.
     if (isInControl || wasInControl) this.#setLifted(isInControl && growthBytes < allowedBytes);

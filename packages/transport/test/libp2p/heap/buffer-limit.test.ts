@@ -81,6 +81,19 @@ it.each([
   expect(await beside(steps)).toEqual([true, false]);
 });
 
+it('keeps running scavenges while V8 ignores the start of a collection, because the buffers are below an earlier peak', async () => {
+  const steps = `await allocate(100);
+    new ArrayBuffer(700 * 2 ** 20).transfer(0);
+    globalThis.pool = new ArrayBuffer(220 * 2 ** 20);
+    const profiler = new v8.GCProfiler();
+    profiler.start();
+    await allocate(300);
+    result = profiler.stop().statistics.map(({ gcType }) => gcType);`;
+  const collections = await beside<string[]>(steps);
+  expect(collections).not.toContain('MarkSweepCompact');
+  expect(collections.length).toBeGreaterThan(5);
+});
+
 it.for(['--no-external-memory-accounted-in-global-limit', '--max-old-space-size=700'])(
   'leaves the limit for buffers to V8 with %s',
   async (flag) => {

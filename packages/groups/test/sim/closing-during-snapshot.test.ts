@@ -51,6 +51,16 @@ it.each([
   }),
 );
 
+it('a closing member stops waiting for a very long snapshot in time to hand over before it is killed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group, write } = await startSnapshot(world, true, 40_000);
+    const sinceMs = world.now;
+    const closed = group.close();
+    expect(await write).toMatchObject({ code: 'ERR_GROUP_CLOSED' });
+    expect(world.now - sinceMs).toBeLessThan(20_000);
+    await closed;
+  }));
+
 it('the signal of close() ends the wait for a long snapshot', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { group, write } = await startSnapshot(world, true, 12_000);

@@ -1,8 +1,8 @@
 import type { Member } from '../member.ts';
 import { startTimeLimit } from './time-limit.ts';
 
-/** Maximum number of times that the wait is extended by `leaveTimeoutMs` for a snapshot. */
-const EXTENSIONS_MAX = 12;
+/** Maximum number of times that the wait is extended by `leaveTimeoutMs` for a snapshot. The handover follows, and must end before the process is killed. */
+const EXTENSIONS_MAX = 3;
 
 /**
  * Waits for the outcomes of the pending commands of a member that is about to leave, because it receives none after its removal. The wait

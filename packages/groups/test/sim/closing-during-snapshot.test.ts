@@ -18,12 +18,12 @@ const Slow = machine({
 });
 
 /** Returns a member whose group has just begun a snapshot that takes `durationMs`, and a command that waits for it. */
-async function startSnapshot(world: World, leads: boolean, durationMs: number) {
-  const nodes = await startCluster(world, 3, {
+async function startSnapshot(world: World, leads: boolean, durationMs: number, size = 3) {
+  const nodes = await startCluster(world, size, {
     consensus: { snapshotEvery: SNAPSHOT_EVERY, compareStateEvery: 0 },
     join: { machine: Slow as never },
   });
-  await world.until(() => isFormed(nodes, 3));
+  await world.until(() => isFormed(nodes, size));
   const { group } = nodes.find((node) => (node === leaderOf(nodes)) === leads) as Node;
   while (group.stats.log.applied < SNAPSHOT_EVERY - 1) await group.execute({ put: 'x', value: 1 });
   for (const { host } of nodes) {
@@ -34,7 +34,8 @@ async function startSnapshot(world: World, leads: boolean, durationMs: number) {
     });
   }
   await group.execute({ put: 'x', value: 1 });
-  return { group, write: group.execute({ put: 'x', value: 2 }).catch((error: unknown) => error) };
+  const others = nodes.filter((node) => node.group !== group);
+  return { group, others, write: group.execute({ put: 'x', value: 2 }).catch((error: unknown) => error) };
 }
 
 it.each([
@@ -60,6 +61,21 @@ it('a closing member stops waiting for a very long snapshot in time to hand over
     expect(world.now - sinceMs).toBeLessThan(20_000);
     await closed;
   }));
+
+it.each([
+  ['leader', true],
+  ['follower', false],
+])('a %s in memory hands over during a long snapshot if the group would end with it', (_, leads) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group, others, write } = await startSnapshot(world, leads, 12_000, 2);
+    const sinceMs = world.now;
+    const closed = group.close();
+    await world.until(() => others.every((other) => other.group.stats.voters.length === 1));
+    expect(world.now - sinceMs).toBeLessThan(3_000);
+    expect(await write).toMatchObject({ code: 'ERR_GROUP_CLOSED' });
+    await closed;
+  }),
+);
 
 it('the signal of close() ends the wait for a long snapshot', () =>
   inWorld({ seed: 1 }, async (world) => {

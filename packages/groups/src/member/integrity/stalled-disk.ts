@@ -37,7 +37,9 @@ export function closeUnlessStalled(member: MemberContext, replacement: LogReplac
         return;
       }
       log.alert(
-        '%s closes although its disk does not respond. Until it does, the log stays in use, and only SIGKILL ends the process: %s',
+        member.isDiskStalled
+          ? '%s closes although its disk does not respond. Until it does, the log stays in use, and only SIGKILL ends the process: %s'
+          : '%s closes although work on its log has not finished, such as a snapshot. The log stays in use until then. If the disk does not respond, only SIGKILL ends the process: %s',
         label,
         options.storage.description,
       );

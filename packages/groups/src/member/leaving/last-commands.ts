@@ -1,4 +1,5 @@
 import type { Member } from '../member.ts';
+import { canHandOver, quorumNeedsLearners } from './handover.ts';
 import { startTimeLimit } from './time-limit.ts';
 
 /** Maximum number of times that the wait is extended by `leaveTimeoutMs` for a snapshot. The handover follows, and must end before the process is killed. */
@@ -7,7 +8,8 @@ const EXTENSIONS_MAX = 3;
 /**
  * Waits for the outcomes of the pending commands of a member that is about to leave, because it receives none after its removal. The wait
  * ends without a quorum, and after two election timeouts or `leaveTimeoutMs`. It is extended while commands wait for a snapshot, and once
- * more afterwards, because the snapshot of the leader may take longer.
+ * more afterwards, because the snapshot of the leader may take longer. A member without whose handover the group would stop does not extend
+ * it, because its process may be killed first.
  */
 export async function untilAnswered(member: Member, hurry: AbortSignal): Promise<void> {
   const { runtime, session, peers, changes, incarnation, settings } = member;
@@ -24,6 +26,7 @@ export async function untilAnswered(member: Member, hurry: AbortSignal): Promise
       .catch(() => {});
     limit.end();
     if (isOver() || hurry.aborted || !(wasCapturing || isCapturing())) return;
+    if (canHandOver(member) || quorumNeedsLearners(member)) return;
     waitMs = settings.leaveTimeoutMs;
   }
 }

@@ -76,7 +76,7 @@ it('an aborted update does not change the order of the others', () =>
     expect(lists?.get('key')).toEqual([0, 1, 3, 4, 5]);
   }));
 
-it('updates of one key with deadlines still succeed under lasting overload', () =>
+it('updates of one key with deadlines still succeed under lasting overload', { tags: 'slow' }, () =>
   inWorld({ seed: 1, network: NETWORK }, async (world) => {
     const nodes = await startNodes(world);
     const Counters = map<number>('counters');
@@ -96,4 +96,5 @@ it('updates of one key with deadlines still succeed under lasting overload', () 
       await world.sleep(4);
     }
     expect(succeeded).toBeGreaterThan(180);
-  }));
+  }),
+);

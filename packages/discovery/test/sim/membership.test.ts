@@ -62,20 +62,23 @@ describe('a network with an authority', () => {
     });
   });
 
-  it('is not flooded with dials by a revoked node, which returns with a new pass', { timeout: 60_000 }, () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const network = new PassNetwork(world, 40);
-      await network.startAll();
-      await world.sleep(10_000);
-      const [former, first] = network.nodes as [Node, Node];
-      using open = vi.spyOn(former.transport, 'open');
-      await first.discovery.revoke(await network.revocation(former));
-      await world.sleep(15_000);
-      expect(open.mock.calls.length).toBeLessThan(15 * network.nodes.length);
-      expect(former.discovery.catalog.size).toBe(0);
-      await former.transport.membership.renew(await network.pass(former.transport, []));
-      await network.untilKnown(network.nodes);
-    }),
+  it(
+    'is not flooded with dials by a revoked node, which returns with a new pass',
+    { tags: 'slow', timeout: 60_000 },
+    () =>
+      inWorld({ seed: 1 }, async (world) => {
+        const network = new PassNetwork(world, 40);
+        await network.startAll();
+        await world.sleep(10_000);
+        const [former, first] = network.nodes as [Node, Node];
+        using open = vi.spyOn(former.transport, 'open');
+        await first.discovery.revoke(await network.revocation(former));
+        await world.sleep(15_000);
+        expect(open.mock.calls.length).toBeLessThan(15 * network.nodes.length);
+        expect(former.discovery.catalog.size).toBe(0);
+        await former.transport.membership.renew(await network.pass(former.transport, []));
+        await network.untilKnown(network.nodes);
+      }),
   );
 
   it('expels a revoked node within 5 s', { timeout: 60_000 }, async () => {

@@ -84,7 +84,7 @@ it('nodes to which others cannot connect reach each other again after their rela
   });
 }, 600_000);
 
-describe('two sets of nodes that only the bootstrap node connects', () => {
+describe('two sets of nodes that only the bootstrap node connects', { tags: 'slow' }, () => {
   async function split(
     world: World,
   ): Promise<{ nodes: Node[]; left: Node[]; right: Node[]; heal: () => void }> {
@@ -175,7 +175,7 @@ describe('two small sets of nodes behind a firewall that rejects connections', (
     }),
   );
 
-  it('both remove the node that connects them when it loses power', { timeout: 600_000 }, () =>
+  it('both remove the node that connects them when it loses power', { tags: 'slow', timeout: 600_000 }, () =>
     eachSeed({ count: 6, long: 50 }, async (seed) => {
       await inWorld({ seed }, async (world) => {
         const [bridge, ...others] = (await start(world)) as [Node, ...Node[]];

@@ -56,7 +56,9 @@ describe('thousands of calls that wait at their caller', () => {
     });
   });
 
-  it('make a limited number of attempts, and do not delay those of a call with a short timeout', async () => {
+  it('make a limited number of attempts, and do not delay those of a call with a short timeout', {
+    tags: 'slow',
+  }, async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');
       server.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1, maxQueued: 0 });

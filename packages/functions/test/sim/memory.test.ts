@@ -18,7 +18,7 @@ function oneMessage(): AsyncIterable<Uint8Array> {
   return { [Symbol.asyncIterator]: () => ({ next }) };
 }
 
-it('idle streams of requests and responses do not keep their last messages in memory', () =>
+it('idle streams of requests and responses do not keep their last messages in memory', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { caller, handler } = await startNodes(world, 'caller', 'handler');
     let received = 0;
@@ -43,7 +43,8 @@ it('idle streams of requests and responses do not keep their last messages in me
     await world.until(() => received === 2 * CALLS);
 
     expect((await bufferBytes()) - before).toBeLessThan((CALLS * MESSAGE_BYTES) / 2);
-  }));
+  }),
+);
 
 it('a handler creates only about 2,000 tiny responses ahead of their reader', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -37,14 +37,18 @@ async function startWithNewcomer(world: World, members: number, options: NodeOpt
 }
 
 describe('a member that restores a snapshot', () => {
-  it('does not stop the commands of the only voter when its memory for entries is full', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { leader, newcomer, finishRestore } = await startWithNewcomer(world, 1);
-      const written = write(leader, 140, LARGE).then(() => 'written');
-      expect(await Promise.race([written, world.sleep(10_000)])).toBe('written');
-      finishRestore();
-      await world.until(() => isFormed([leader, newcomer], 2), { withinMs: 5_000 });
-    }));
+  it(
+    'does not stop the commands of the only voter when its memory for entries is full',
+    { tags: 'slow' },
+    () =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { leader, newcomer, finishRestore } = await startWithNewcomer(world, 1);
+        const written = write(leader, 140, LARGE).then(() => 'written');
+        expect(await Promise.race([written, world.sleep(10_000)])).toBe('written');
+        finishRestore();
+        await world.until(() => isFormed([leader, newcomer], 2), { withinMs: 5_000 });
+      }),
+  );
 
   it('becomes the second voter afterwards, also in an idle group', () =>
     inWorld({ seed: 1 }, async (world) => {

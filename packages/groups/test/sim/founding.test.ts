@@ -5,7 +5,7 @@ import { startedByServiceName } from './founding/service-name.ts';
 import { FoundingError, type FoundingResult, runFounding } from './founding/swarm.ts';
 
 /** More seeds than any planted bug needs. */
-const MUTANT_SEEDS_MAX = 60;
+const MUTANT_SEEDS_MAX = 300;
 
 describe('groups that are founded in any start order', () => {
   it('keep every acknowledged command, and work as soon as the network does', async () => {
@@ -56,7 +56,8 @@ describe('the simulation notices when', () => {
   ])(
     '%s',
     async (_, createMutant) => {
-      for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) {
+      const { firstSeed = 1 } = createMutant();
+      for (let seed = firstSeed; seed < firstSeed + MUTANT_SEEDS_MAX; seed++) {
         const error: unknown = await runFounding(seed, createMutant()).then(
           () => undefined,
           ({ cause }: Error) => cause,

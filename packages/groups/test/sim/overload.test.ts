@@ -50,7 +50,7 @@ it.each([
     }),
 );
 
-it('a member sends large batches again after an overload', () =>
+it('a member sends large batches again after an overload', { tags: 'slow' }, () =>
   inWorld({ seed: 1, network: { bytesPerSecond: 200_000, latencyMs: 20 } }, async (world) => {
     const [leader, ...followers] = await startGroup(world);
     await overload(world, leader, 10_000);
@@ -59,7 +59,8 @@ it('a member sends large batches again after an overload', () =>
     const commands = Array.from({ length: 10_000 }, (_, value) => ({ put: 'x', value }));
     // With the smallest window, they would take more than 150 round trips.
     expect(await durationOf(world, () => leader.group.executeMany(commands))).toBeLessThan(1_500);
-  }));
+  }),
+);
 
 it('a member far from the leader sends many commands in each round trip', () =>
   inWorld({ seed: 1, network: { latencyMs: 150 } }, async (world) => {

@@ -22,7 +22,7 @@ async function slowestLaterGroupMs(machines: readonly Machine[]): Promise<number
   return Math.max(...results.flatMap(({ timesMs }) => timesMs.slice(2)));
 }
 
-describe('groups that are joined one after the other need no election timeout', () => {
+describe('groups that are joined one after the other need no election timeout', { tags: 'slow' }, () => {
   it.each([2, 3, 5])('when %d members found them', (count) =>
     eachSeed({ count: 3 }, (seed) =>
       inWorld({ seed }, async (world) => {

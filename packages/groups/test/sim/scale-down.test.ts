@@ -74,7 +74,7 @@ it.for([
   { learnerSyncMs: 700, maxVoters: 5 },
 ])(
   'learners on slow disks continue a group whose voters on fast disks all close, with %o',
-  { timeout: 600_000 },
+  { tags: 'slow', timeout: 600_000 },
   ({ learnerSyncMs, spreadMs = 0, maxVoters = 3 }) =>
     eachSeed({ count: 4, long: 25 }, (seed) =>
       inWorld({ seed, network: { latencyMs: 1 } }, async (world) => {

@@ -49,7 +49,7 @@ it('an idle group replaces its log once after most of a large state was deleted'
     expect(group.stats.snapshotsTaken).toBe(2);
   }));
 
-it('a group takes no early snapshot if a deleted state is refilled within seconds', () =>
+it('a group takes no early snapshot if a deleted state is refilled within seconds', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { group, put, keep } = await startLarge(world);
     await keep(0);
@@ -57,4 +57,5 @@ it('a group takes no early snapshot if a deleted state is refilled within second
     await put(12);
     await world.sleep(60_000);
     expect(group.stats.snapshotsTaken).toBe(1);
-  }));
+  }),
+);

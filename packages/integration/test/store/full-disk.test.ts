@@ -8,7 +8,7 @@ const refused = await launcherRefused(withSmallDisk(tmpdir()));
 
 it.skipIf(refused !== undefined).each(['by itself', 'during a backup'])(
   'a stream that has filled its disk %s continues when its old data has expired',
-  { timeout: 60_000 },
+  { tags: 'slow', timeout: 60_000 },
   async (company) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'mosaik-full-'));
     await using program = startPlain('fills-disk', [folder.path, company], withSmallDisk(folder.path));

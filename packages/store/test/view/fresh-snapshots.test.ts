@@ -20,24 +20,28 @@ it('a new view is complete although the other one has made a snapshot just befor
     expect(view.state).toBe(3);
   }));
 
-it('all views restore a snapshot if more open together than a replica answers at once', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { first, second } = await startNodes(world, 'first', 'second');
-    await first.store.retain(Numbers, { storage: memory() });
-    await first.streams.producer(Numbers).send(1);
-    const open = async ({ store }: typeof first) => {
-      const views = range(0, REQUESTS_MAX + 50).map((n) => store.view(Numbers, { ...count, name: `${n}` }));
-      await Promise.all(views.map((view) => view.when().caughtUp()));
-      return views;
-    };
-    await open(first);
-    await world.sleep(2_000);
-    using _slow = vi
-      .spyOn(ViewNode.prototype, 'refreshSnapshot')
-      .mockImplementation(() => world.sleep(1_000));
-    const views = await open(second);
-    expect(views.filter(({ stats }) => stats.restored === 0).length).toBe(0);
-  }));
+it(
+  'all views restore a snapshot if more open together than a replica answers at once',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { first, second } = await startNodes(world, 'first', 'second');
+      await first.store.retain(Numbers, { storage: memory() });
+      await first.streams.producer(Numbers).send(1);
+      const open = async ({ store }: typeof first) => {
+        const views = range(0, REQUESTS_MAX + 50).map((n) => store.view(Numbers, { ...count, name: `${n}` }));
+        await Promise.all(views.map((view) => view.when().caughtUp()));
+        return views;
+      };
+      await open(first);
+      await world.sleep(2_000);
+      using _slow = vi
+        .spyOn(ViewNode.prototype, 'refreshSnapshot')
+        .mockImplementation(() => world.sleep(1_000));
+      const views = await open(second);
+      expect(views.filter(({ stats }) => stats.restored === 0).length).toBe(0);
+    }),
+);
 
 it('a new view replays the log if another node refuses its requests for half a minute', () =>
   inWorld({ seed: 1 }, async (world) => {

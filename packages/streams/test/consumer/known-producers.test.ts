@@ -44,7 +44,7 @@ it('a new subscription continues in the inbox with the unread data of its produc
   expect(inbox.take()).toBe(gap);
 });
 
-it('1,000 consumers of a node remember a limited number of producers together', () => {
+it('1,000 consumers of a node remember a limited number of producers together', { tags: 'slow' }, () => {
   const total = { count: 0, hasAlerted: false };
   const consumers = Array.from({ length: 1_000 }, () => createConsumer(total));
   for (let index = 0; index < 150; index++) for (const { meet } of consumers) meet(index, 'closes');

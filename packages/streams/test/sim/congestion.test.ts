@@ -18,7 +18,7 @@ async function connect(world: World, count: number) {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
-it('many busy producers queue a few blocks each, and all data arrives', () =>
+it('many busy producers queue a few blocks each, and all data arrives', { tags: 'slow' }, () =>
   inWorld(slow, async (world) => {
     const { producers, consumers } = await connect(world, 200);
     const seen = consumers.map(readAll);
@@ -30,7 +30,8 @@ it('many busy producers queue a few blocks each, and all data arrives', () =>
     expect((sum(counts) - received()) * KILOBYTE.length).toBeLessThan(120 * MB);
     await world.until(() => received() === sum(counts), { withinMs: 60_000 });
     expect(seen.map(numbersOf)).toEqual(counts.map((count) => range(0, count)));
-  }));
+  }),
+);
 
 it('a congested node refuses no datum that fits into its queue', () =>
   inWorld(slow, async (world) => {
@@ -138,13 +139,17 @@ it('a congested sender continues for a new consumer', () =>
     await world.until(() => send.isResolved, { withinMs: 100 });
   }));
 
-it('a congested sender does not wait for a consumer that stops reading, so that this one is disconnected', () =>
-  inWorld({ seed: 1, network: { bytesPerSecond: 20 * MB } }, async (world) => {
-    const { producers, consumers } = await connect(world, 40);
-    for (const consumer of consumers.slice(0, -10)) readAll(consumer);
-    const flows = producers.map((producer) => flood(producer));
-    const dropped = (): number[] => producers.map(({ stats }) => Math.min(1, stats.droppedTooSlow));
-    await world.until(() => sum(dropped()) === 10, { withinMs: 40_000 });
-    expect(sum(dropped().slice(-10))).toBe(10);
-    await Promise.all(flows.map((flow) => flow.stop()));
-  }));
+it(
+  'a congested sender does not wait for a consumer that stops reading, so that this one is disconnected',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1, network: { bytesPerSecond: 20 * MB } }, async (world) => {
+      const { producers, consumers } = await connect(world, 40);
+      for (const consumer of consumers.slice(0, -10)) readAll(consumer);
+      const flows = producers.map((producer) => flood(producer));
+      const dropped = (): number[] => producers.map(({ stats }) => Math.min(1, stats.droppedTooSlow));
+      await world.until(() => sum(dropped()) === 10, { withinMs: 40_000 });
+      expect(sum(dropped().slice(-10))).toBe(10);
+      await Promise.all(flows.map((flow) => flow.stop()));
+    }),
+);

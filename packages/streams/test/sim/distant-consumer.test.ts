@@ -32,13 +32,14 @@ describe('a distant consumer beside a near one', () => {
       expect([producer.stats.droppedTooSlow, gapsOf(seen)]).toEqual([0, []]);
     }));
 
-  it('delays a long burst by at most 12 round trips', () =>
+  it('delays a long burst by at most 12 round trips', { tags: 'slow' }, () =>
     inWorld({ seed: 1, network }, async (world) => {
       const { producer, sendBurst } = await subscribe(world);
       // 150 MB take 1.2 s at 1 Gbit/s, and 4.3 s to the distant consumer.
       expect(await sendBurst(3_000)).toBeLessThan(1_300 + 12 * 120);
       expect(producer.stats.droppedTooSlow).toBeGreaterThan(0);
-    }));
+    }),
+  );
 
   it('gets no further time if it has stopped receiving', () =>
     inWorld({ seed: 1, network }, async (world) => {

@@ -101,6 +101,7 @@ it('many producers that send without pause let other events run after 4,096 datu
 
 it.each([1_000, 65_000])(
   'many producers with datums of %i bytes take turns, with about 1 MiB in each turn',
+  { tags: 'slow' },
   (bytes) =>
     inWorld({ seed: 1 }, async (world) => {
       const { streams, host } = (await startNodes(world, 'node')).node;

@@ -6,7 +6,7 @@ import { inWorld, startNodes } from '../support/cluster.ts';
 const SHARES = 40;
 const DATUM_BYTES = 500_000;
 
-it('idle shares do not keep their last datums in memory', () =>
+it('idle shares do not keep their last datums in memory', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
     const before = await bufferBytes();
@@ -25,4 +25,5 @@ it('idle shares do not keep their last datums in memory', () =>
     await world.sleep(5_000);
 
     expect((await bufferBytes()) - before).toBeLessThan((SHARES * DATUM_BYTES) / 4);
-  }));
+  }),
+);

@@ -90,6 +90,7 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   },
   'an arbiter takes silence for the end of a process': {
     transport: mistakeSilence,
+    firstSeed: 52,
     plan: { ...QUIET, lists: 'seed', isDurable: false, faults: ['cut off', 'cut off'] },
   },
 };

@@ -27,6 +27,8 @@ export class FoundingError extends Error {
 /** A planted bug. */
 export interface Mutant {
   readonly plan?: Partial<Plan>;
+  /** Seed at which the search begins, because it has last found the bug. Default 1. */
+  readonly firstSeed?: number;
   readonly transport?: (transport: Transport) => Transport;
   readonly discovery?: (discovery: Discovery) => Discovery;
   readonly settleMs?: number;

@@ -48,6 +48,7 @@ const add = (count: number) => ({
   type: 'addJobs',
   jobs: range(count).map((id) => ({ id: `${id}`, value, attempts: 1, key: 'k' })),
 });
+const addOfCalls = (count: number) => ({ in: 'queue', type: 'addJobsOfCalls', calls: [add(count).jobs, []] });
 const join = (capacity: number) => ({
   in: 'queue',
   type: 'joinWorker',
@@ -99,9 +100,11 @@ function outcomeOf(work: () => unknown): unknown {
 }
 
 const WRITES: readonly ((count: number) => object)[] = [
-  ...[putAll, push, enqueue, take, add, join, drain, cancel, retry, () => leave],
+  ...[putAll, push, enqueue, take, add, addOfCalls, join, drain, cancel, retry, () => leave],
   (count) => pause(count > 3),
   (count) => create('list', count + 1, count),
+  (count) => ({ ...push(count), type: 'unshift' }),
+  (count) => ({ in: 'map', type: 'addAll', keys: range(count) }),
   (count) => ({ in: 'map', type: 'deleteAll', keys: range(count) }),
   (id) => ({ in: 'queue', type: 'delete', key: `${id}` }),
   () => ({ in: 'priorityQueue', type: 'clear' }),
@@ -188,6 +191,19 @@ it('a large value that replaces another one among small entries is applied in pl
   expect(member.slices(commandOf([enqueueLarge(MANY, 970_000)]), 1_000)).toBeUndefined();
 });
 
-it('a bulk write is applied in place, so that its map keeps its caches', () => {
-  expect(createMember(MANY).slices(commandOf([putAll(MANY)]), 1_000)).toBeUndefined();
+it('a bulk write of 10,000 entries is applied in place, so that its map keeps its caches', () => {
+  expect(createMember(10 * MANY).slices(commandOf([putAll(10 * MANY)]), 1_000)).toBeUndefined();
+});
+
+it.each<[string, object[]]>([
+  ['12,000 entries of a map', [putAll(12 * MANY)]],
+  ['12,000 keys to add', [{ in: 'map', type: 'addAll', keys: range(12 * MANY) }]],
+  ['12,000 keys to delete', [{ in: 'map', type: 'deleteAll', keys: range(12 * MANY) }]],
+  ['12,000 elements of a list', [push(12 * MANY)]],
+  ['12,000 operations', range(12 * MANY).map(enqueue)],
+  ['4,000 jobs', [add(4 * MANY)]],
+  ['4,000 jobs of one call', [addOfCalls(4 * MANY)]],
+])('a command that lists %s has slices', (_, operations) => {
+  const slices = createMember(12 * MANY).slices(commandOf(operations), 1_000);
+  expect([...(slices ?? [])].length).toBeGreaterThan(50);
 });

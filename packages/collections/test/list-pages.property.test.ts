@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { ListOperation } from '../src/state/command.ts';
 import { type Element, Elements, sizeOfElement } from '../src/state/elements.ts';
 import { ListStore } from '../src/state/list-store.ts';
-import { placeBetween } from '../src/state/place.ts';
+import { idOf, placeBetween } from '../src/state/place.ts';
 import type { StoredEntry } from '../src/state/records.ts';
 
 const steps = fc.array(
@@ -83,6 +83,41 @@ describe('the elements of a list', () => {
         for (const [tested, model] of pairs) expectSame(tested, model);
       }),
       { numRuns: 60 },
+    );
+  });
+
+  it('are the same if they are inserted together or one by one, and leave clones unchanged', async () => {
+    const runs = fc.array(
+      fc.tuple(fc.nat(100), fc.array(fc.constantFrom(1, 1, 5_000, 30_000, 200_000), { maxLength: 12 })),
+      { maxLength: 6 },
+    );
+    await fc.assert(
+      fc.property(runs, (all) => {
+        const [elements, array] = [new Elements(), [] as Element[]];
+        const pairs = [[elements, array] as const];
+        for (const [at, [percent, sizes]] of all.entries()) {
+          if (at % 2 === 0) pairs.push([elements.clone(), array.slice()]);
+          const from = Math.round((percent / 100) * array.length);
+          for (const [offset, bytes] of sizes.entries()) {
+            const place = placeBetween(array[from + offset - 1]?.place, array[from + offset]?.place);
+            const value = new Uint8Array(bytes).fill(offset);
+            array.splice(from + offset, 0, { value, at, by: 'node', place, born: at });
+          }
+          const added = array.slice(from, from + sizes.length);
+          expect(elements.insertAll(from, added).map(summaryOf)).toEqual(added.map(summaryOf));
+        }
+        for (const [tested, model] of pairs) expectSame(tested, model);
+      }),
+    );
+  });
+
+  it('have ids with their numbers in base 36', async () => {
+    const nearCarry = fc.tuple(fc.nat(1e8), fc.nat(2)).map(([high, low]) => (high + 1) * 36 ** 5 + low - 1);
+    const number = fc.oneof(fc.nat(), fc.maxSafeNat(), nearCarry);
+    await fc.assert(
+      fc.property(number, fc.array(number, { minLength: 1 }), (born, place) => {
+        expect(idOf({ born, place })).toBe([born, ...place].map((each) => each.toString(36)).join('-'));
+      }),
     );
   });
 

@@ -161,6 +161,10 @@ const plainKey = v.custom<CollectionKey>(isCollectionKey, 'not a key');
 const bytes = v.instance(Uint8Array);
 /** Lists with thousands of items are checked by one function, because a schema of each item takes five times as long. */
 const keys = v.custom<readonly SortKey[]>((list) => Array.isArray(list) && list.every(isSortKey), 'not keys');
+const values = v.custom<readonly Uint8Array[]>(
+  (list) => Array.isArray(list) && list.every((value) => value instanceof Uint8Array),
+  'not values',
+);
 const entries = v.custom<readonly (readonly [SortKey, Uint8Array])[]>(
   (list) => Array.isArray(list) && list.every(isEntry),
   'not entries',
@@ -192,7 +196,7 @@ const schemas = [
   v.strictObject({ in: name, type: v.literal('addAll'), keys, lease }),
   v.strictObject({ in: name, type: v.literal('deleteAll'), keys }),
   v.strictObject({ in: name, type: v.picklist(['clear', 'pop', 'shift']) }),
-  v.strictObject({ in: name, type: v.picklist(['push', 'unshift']), values: v.array(bytes) }),
+  v.strictObject({ in: name, type: v.picklist(['push', 'unshift']), values }),
   v.strictObject({ in: name, type: v.literal('insert'), index: integer, value: bytes }),
   v.strictObject({ in: name, type: v.literal('insertAfter'), id: v.string(), value: bytes }),
   v.strictObject({ in: name, type: v.literal('replace'), element, value: bytes }),

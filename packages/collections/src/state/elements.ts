@@ -107,6 +107,24 @@ export class Elements {
     return elementOf(entry);
   }
 
+  /** Stores copies of consecutive elements, and returns the copies. Updates the sequence of pages once for each page. */
+  insertAll(from: number, elements: readonly Element[]): Element[] {
+    const stored: Element[] = [];
+    while (stored.length < elements.length) {
+      stored.push(this.insert(from + stored.length, elements[stored.length] as Element));
+      if (stored.length === elements.length) break;
+      const span = this.#pages.at(from + stored.length - 1) as PageSpan;
+      while (stored.length < elements.length) {
+        const element = elements[stored.length] as Element;
+        const added = span.page.add(from + stored.length - span.start, keyOf(element), element);
+        if (added === undefined) break;
+        stored.push(elementOf(added));
+      }
+      this.#pages.replace(span, [span.page]);
+    }
+    return stored;
+  }
+
   /** Replaces an existing element by a copy of another one, and returns the copy. */
   replace(index: number, element: Element): Element {
     const span = this.#pages.at(index) as PageSpan;

@@ -1,21 +1,45 @@
 import type { ApplyContext } from '@mosaik/groups';
 import type { Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
-import type { Command, CommandResult, StoreOperation } from './command.ts';
+import type { Command, CommandOperation, CommandResult, StoreOperation } from './command.ts';
 import type { GroupState, OnChange } from './group-state.ts';
 import { sliceRules } from './slice-rules.ts';
 
+/** Time for adding a job, relative to that for writing an entry. */
+const ENTRIES_PER_JOB = 3;
+
 /**
- * Whether a command probably changes many more entries than it lists. Other commands are applied in place, because a draft copies each page
- * that it changes and has no caches.
+ * Whether a command lists very many entries, or probably changes many more than it lists. Other commands are applied in place, because a draft
+ * copies each page that it changes and has no caches.
  */
 export function isLarge({ collections }: GroupState, command: Command, nowMs: number): boolean {
   let items = 0;
+  let listed = 0;
   for (const operation of command.do) {
     const collection = collections.get(operation.in);
     items += collection?.store.estimateChanges?.(operation as StoreOperation, collection.limits, nowMs) ?? 0;
+    listed += listedBy(operation);
   }
-  return items >= sliceRules.minItems;
+  return items >= sliceRules.minItems || listed > sliceRules.maxListed;
+}
+
+function listedBy(operation: CommandOperation): number {
+  switch (operation.type) {
+    case 'putAll':
+      return operation.entries.length;
+    case 'addAll':
+    case 'deleteAll':
+      return operation.keys.length;
+    case 'push':
+    case 'unshift':
+      return operation.values.length;
+    case 'addJobs':
+      return ENTRIES_PER_JOB * operation.jobs.length;
+    case 'addJobsOfCalls':
+      return ENTRIES_PER_JOB * operation.calls.reduce((sum, { length }) => sum + length, 0);
+    default:
+      return 1;
+  }
 }
 
 /** Applies a command to a copy of its collections. The state changes only in the last slice, so reads never show a part of the command. */

@@ -3,6 +3,7 @@ import { DecodeError, type Sliced } from '@mosaik/primitives';
 import type { ElementReference, Limits, OperationResult, StoreOperation } from './command.ts';
 import { type Element, Elements, sizeOfElement } from './elements.ts';
 import { comparePlaces, idOf, type Place, placeBetween } from './place.ts';
+import { sliceRules } from './slice-rules.ts';
 import { compareBytes, type SortKey } from './sort-key.ts';
 import {
   type EntryChange,
@@ -149,17 +150,26 @@ export class ListStore implements EntryStore {
     const { at, by, changed } = context;
     const end = this.at(from)?.place;
     let place = this.at(from - 1)?.place;
-    const added = values.map((value) => {
+    const added: Element[] = [];
+    let bytes = 0;
+    for (const value of values) {
       place = placeBetween(place, end);
-      return { place, born: at, value, at, by };
-    });
-    const bytes = added.reduce((sum, element) => sum + sizeOfElement(element), 0);
+      const element = { place, born: at, value, at, by };
+      added.push(element);
+      bytes += sizeOfElement(element);
+      if (context.endsSlice()) yield;
+    }
     this.#requireRoom({ entries: added.length, bytes, last: end ? undefined : added.at(-1) }, context);
-    const ids = added.map((element, offset) => {
-      const [key, index] = [idOf(element), from + offset];
-      changed({ key, index, before: undefined, after: this.#elements.insert(index, element) });
-      return key;
-    });
+    const ids: string[] = [];
+    while (ids.length < added.length) {
+      if (ids.length > 0) yield;
+      const part = added.slice(ids.length, ids.length + sliceRules.itemsPerSlice);
+      for (const after of this.#elements.insertAll(from + ids.length, part)) {
+        const key = idOf(added[ids.length] as Element);
+        changed({ key, index: from + ids.length, before: undefined, after });
+        ids.push(key);
+      }
+    }
     const dropped = yield* this.#makeRoom(context);
     return { ids, index: Math.max(0, from - dropped) };
   }

@@ -8,6 +8,9 @@ const DIGIT_MAX = 2 ** 52;
 /** Distance between elements that are added at an end. */
 const STEP = 2 ** 20;
 
+const LOW_DIGITS = 5;
+const LOW_PART = 36 ** LOW_DIGITS;
+
 /** Returns a place between `before` and `after`. Undefined stands for the start or the end of the list. */
 export function placeBetween(before: Place | undefined, after: Place | undefined): Place {
   const place: number[] = [];
@@ -48,5 +51,14 @@ export function comparePlaces(a: Place, b: Place): number {
 
 /** Returns the public id of an element. */
 export function idOf({ born, place }: { readonly born: number; readonly place: Place }): string {
-  return [born, ...place].map((number) => number.toString(36)).join('-');
+  let id = base36(born);
+  for (const digit of place) id += `-${base36(digit)}`;
+  return id;
+}
+
+/** Like `toString(36)`, which takes several times as long for an integer of more than 31 bits. */
+function base36(integer: number): string {
+  if (integer < LOW_PART) return integer.toString(36);
+  const high = Math.floor(integer / LOW_PART);
+  return (high | 0).toString(36) + ((integer - high * LOW_PART) | 0).toString(36).padStart(LOW_DIGITS, '0');
 }

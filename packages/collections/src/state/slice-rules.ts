@@ -2,6 +2,8 @@
 export const sliceRules = {
   /** Estimated number of changed entries from which a command is applied in slices. Each takes 2 to 30 µs. */
   minItems: 500,
-  /** Number of these entries between two readings of the clock. */
+  /** Number of listed entries up to which a command is applied in one step. Programs can choose such batches if later writes must not wait long. */
+  maxListed: 10_000,
+  /** Number of entries between two readings of the clock. */
   itemsPerSlice: 64,
 };

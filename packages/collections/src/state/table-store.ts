@@ -34,22 +34,22 @@ export class TableStore implements EntryStore {
     return this.table.get(key);
   }
 
-  /** Has only one slice, because these operations change only the entries that they list. */
   *apply(operation: StoreOperation, context: OperationContext): Sliced<OperationResult> {
     switch (operation.type) {
       case 'put':
         return { before: this.#put(operation.key, operation.value, context)?.value };
       case 'putAll':
-        for (const entry of operation.entries) this.#put(entry[0], entry[1], context);
+        for (const entry of operation.entries) {
+          this.#put(entry[0], entry[1], context);
+          if (context.endsSlice()) yield;
+        }
         return { changed: operation.entries.length };
       case 'addAll':
-        return { changed: operation.keys.filter((key) => this.#add(key, context)).length };
+        return yield* changeEach(operation.keys, context, (key) => this.#add(key, context));
       case 'delete':
         return { before: this.#delete(operation.key, context)?.value };
       case 'deleteAll':
-        return {
-          changed: operation.keys.filter((key) => this.#delete(key, context) !== undefined).length,
-        };
+        return yield* changeEach(operation.keys, context, (key) => this.#delete(key, context) !== undefined);
       default:
         throw new CommandRejectedError('other-kind', 'the collection has no such operation');
     }
@@ -106,6 +106,20 @@ export class TableStore implements EntryStore {
     if (before !== undefined) changed({ key, before, after: undefined });
     return before;
   }
+}
+
+/** Counts the keys for which `change` returns true. */
+function* changeEach(
+  keys: readonly SortKey[],
+  { endsSlice }: OperationContext,
+  change: (key: SortKey) => boolean,
+): Sliced<OperationResult> {
+  let changed = 0;
+  for (const key of keys) {
+    if (change(key)) changed++;
+    if (endsSlice()) yield;
+  }
+  return { changed };
 }
 
 /** Positions of different log lineages may be the same. */

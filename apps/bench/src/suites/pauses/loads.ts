@@ -1,6 +1,7 @@
 import {
   type ConsumerOptions,
   fn,
+  list,
   machine,
   map,
   Network,
@@ -184,6 +185,13 @@ export const loads: Readonly<Record<string, Load>> = {
     async prepare(node) {
       const tasks = await node.collections.open(priorityQueue<number>('tasks'), ALONE);
       return () => writeScattered(1_000_000, (id) => tasks.put(`task ${id}`, id % 1_000_003, id));
+    },
+  },
+  'push-all-50000': {
+    async prepare(node) {
+      const numbers = await node.collections.open(list<number>('numbers'), ALONE);
+      const values = range(50_000);
+      return () => numbers.pushAll(values);
     },
   },
   'failed-comparisons-100': {

@@ -113,9 +113,9 @@ export class JobStore implements EntryStore {
   ): Sliced<OperationResult> {
     switch (operation.type) {
       case 'addJobs':
-        return this.#add(operation.jobs, changes);
+        return yield* this.#add(operation.jobs, changes);
       case 'addJobsOfCalls':
-        return { calls: operation.calls.map((jobs) => this.#addIfRoom(jobs, changes)) };
+        return yield* this.#addOfCalls(operation.calls, changes);
       case 'joinWorker':
         return this.#join(operation, changes);
       case 'leaveWorker':
@@ -167,7 +167,7 @@ export class JobStore implements EntryStore {
   }
 
   /** Returns the ids that exist. Most often there are none, which takes less to send than the others. */
-  #add(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
+  *#add(jobs: readonly NewJob[], changes: JobChanges): Sliced<OperationResult> {
     const existing = new Set(jobs.filter(({ id }) => this.table.job(id) !== undefined));
     const added = existing.size === 0 ? jobs : jobs.filter((job) => !existing.has(job));
     const bytes = added.reduce((sum, job) => sum + sizeOfNew(job), 0);
@@ -178,17 +178,23 @@ export class JobStore implements EntryStore {
     for (const job of added) {
       if (ids?.has(job.id) !== true) changes.add(job);
       ids?.add(job.id);
+      if (changes.context.endsSlice()) yield;
     }
     return existing.size === 0 ? {} : { ids: [...existing].map(({ id }) => id) };
   }
 
-  #addIfRoom(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
-    try {
-      return this.#add(jobs, changes);
-    } catch (thrown) {
-      if (thrown instanceof CommandRejectedError) return { full: thrown.message };
-      throw thrown;
+  /** Adds the jobs of each call that has room. */
+  *#addOfCalls(jobsOfCalls: readonly (readonly NewJob[])[], changes: JobChanges): Sliced<OperationResult> {
+    const calls: OperationResult[] = [];
+    for (const jobs of jobsOfCalls) {
+      try {
+        calls.push(yield* this.#add(jobs, changes));
+      } catch (thrown) {
+        if (!(thrown instanceof CommandRejectedError)) throw thrown;
+        calls.push({ full: thrown.message });
+      }
     }
+    return { calls };
   }
 
   #completeAll(

@@ -19,6 +19,16 @@ export type JoinTerms = JoinGroupOptions & {
   readonly activeVersion?: number | undefined;
 };
 
+/**
+ * Turns the determinism guard off by default if the group runs no code of the program, which only a migration does. The guard takes a third of
+ * the time of a write, and slows down all promises of the process. Tests keep it.
+ */
+export function consensusOf({ consensus }: JoinTerms, dataVersion = 1): ConsensusOptions | undefined {
+  const { process } = globalThis as { process?: { env?: { NODE_ENV?: string } } };
+  if (dataVersion > 1 || process?.env?.NODE_ENV === 'test') return consensus;
+  return { ...consensus, guardDeterminism: consensus?.guardDeterminism ?? false };
+}
+
 /** Whether a handle needs rights that this node's member does not have yet. */
 export function needsMore(terms: JoinTerms, { isWriter, mustExist }: JoinGroupOptions): boolean {
   return (isWriter && !terms.isWriter) || (terms.mustExist === true && mustExist !== true);

@@ -30,7 +30,13 @@ import {
   collectionsMachine,
   machineOfAnyVersion,
 } from '../state/machine.ts';
-import { type JoinGroupOptions, type JoinTerms, needsMore, requireSameOptions } from './join-terms.ts';
+import {
+  consensusOf,
+  type JoinGroupOptions,
+  type JoinTerms,
+  needsMore,
+  requireSameOptions,
+} from './join-terms.ts';
 import { JobKeeper } from './leases/job-keeper.ts';
 import { LeaseKeeper } from './leases/lease-keeper.ts';
 import { labelOf, nameConflict } from './name-conflict.ts';
@@ -338,7 +344,7 @@ export class OpenGroup {
 
   async #join(terms: JoinTerms): Promise<CollectionsGroup> {
     const { discovery, groups, previous, ticketRules, writerTicketRules } = this.#options;
-    const { isWriter, key, storage, consensus, acceptIf, mustExist = false } = terms;
+    const { isWriter, key, storage, acceptIf, mustExist = false } = terms;
     this.#terms = terms;
     if (previous !== undefined) await Promise.allSettled([previous]);
     const group = await groups.join({
@@ -346,7 +352,7 @@ export class OpenGroup {
       name: labelOf(this.#options),
       machine: this.#machineOf(terms),
       storage,
-      consensus,
+      consensus: consensusOf(terms, this.#options.dataVersion),
       acceptIf,
       found: mustExist ? 'never' : 'auto',
       ticketRules,

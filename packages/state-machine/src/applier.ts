@@ -86,7 +86,7 @@ export interface Applier<Result, Query, Answer> {
   readonly isUnused: boolean;
   /** Whether a large state is being read for a snapshot or a hash. Nothing may be applied in the meantime. */
   readonly isCapturing: boolean;
-  /** Number of steps of about 10 ms in which the state was read last. 0 if entries did not have to wait. */
+  /** Number of steps of about 10 ms in which the state was read last, or the estimate of its state machine. */
   readonly captureSteps: number;
   /** Whether the state includes only some commands of the entry after `applied`. It must not be queried or captured in the meantime. */
   readonly isMidEntry: boolean;

@@ -42,6 +42,8 @@ export interface QueryContext {
 export type SnapshotChunks = (AsyncIterable<Uint8Array> | Iterable<Uint8Array>) & {
   /** Called when a chunk has been copied. Freeing its memory saves garbage collections while a large state is written. */
   freeChunk?(chunk: Uint8Array): void;
+  /** Estimated number of steps of 10 ms that creating the chunks takes, the same on all members. From 16 on, snapshots are rarer. Default 0. */
+  readonly steps?: number;
 };
 
 /** The chunks from which a state is restored. */

@@ -21,6 +21,8 @@ import { TableStore } from './table-store.ts';
 const FORMAT = 3;
 /** A chunk of rows ends with the row that exceeds it. */
 const CHUNK_BYTES = 64 * 1024;
+/** Number of rows that are encoded in about 10 ms. Tables copy their pages instead, which takes far less time. */
+const ROWS_PER_STEP = 4_000;
 /** Maximum size of a chunk, below the limit of the group. A job can be larger, because its data, progress and result have a command each. */
 const PART_BYTES = 15 * 1024 * 1024;
 /** Maximum size of a number, and of the head of another value. */
@@ -66,7 +68,9 @@ type WholeChunk = Exclude<v.InferOutput<typeof chunk>, { type: 'part' }>;
 
 /** Captures a state; the chunks may be read while the state changes. */
 export function captureState(state: GroupState): SnapshotChunks & Iterable<Uint8Array> {
-  return Object.assign(chunksOf(state.clone()).flatMap(partsOf), { freeChunk });
+  let rows = state.leases.size;
+  for (const { store } of state.collections.values()) if (!(store instanceof TableStore)) rows += store.size;
+  return Object.assign(chunksOf(state.clone()).flatMap(partsOf), { freeChunk, steps: rows / ROWS_PER_STEP });
 }
 
 /** Small chunks share their memory with other encoded values. */

@@ -27,7 +27,7 @@ const LOG_BYTES = 16 * 1024 ** 2;
 const FETCHED_BYTES = 256 * 1024 ** 2;
 
 /**
- * Number of steps of about 10 ms for which commands may wait at each `snapshotEvery` entries. A state of many small objects needs more, although
+ * Number of steps of about 10 ms that reading the state may take at each `snapshotEvery` entries. A state of many small objects needs more, although
  * its snapshot is small. Such snapshots are rarer, by up to the second number.
  */
 const CAPTURE_STEPS = 8;
@@ -64,7 +64,7 @@ export class Snapshots {
   #storedIndex: number;
   /** Size of the newest snapshot, in bytes. */
   #bytes: number;
-  /** Number of steps for which commands waited at the last snapshot that this member took. */
+  /** Number of these steps in the last snapshot that this member took. */
   #captureSteps = 0;
   /** `appliedBytes` and `appliedWeight` of the replica at the time of the newest snapshot. */
   #appliedBytes = 0;

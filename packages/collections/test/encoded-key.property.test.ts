@@ -7,26 +7,33 @@ import { type CollectionKey, compareKeys } from '../src/state/sort-key.ts';
 /** Values at which the size of the encoding changes. */
 const boundary = fc.constantFrom<CollectionKey>(
   ...[0, 23, 24, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32],
-  ...[0, 23, 24, 255].map((length) => 'a'.repeat(length)),
+  ...[-1, -24, -25, -256, -257, -65_537, -(2 ** 32)],
+  ...[0, 23, 24, 255, 256].flatMap((length) => ['a'.repeat(length), new Uint8Array(length)]),
+);
+/** Characters at which the size in UTF-8 changes, and those around the surrogates of UTF-16. */
+const EDGES = [0, 0x7f, 0x80, 0x7ff, 0x800, 0xd7ff, 0xe000, 0xfeff, 0xffff].map((code) =>
+  String.fromCharCode(code),
 );
 const common = fc.oneof(
   boundary,
-  fc.nat(),
+  fc.integer(),
   fc.double({ min: 0, noNaN: true, noDefaultInfinity: true }),
   fc.string(),
+  fc.string({ unit: fc.constantFrom(...EDGES), maxLength: 3 }),
+  fc.uint8Array({ max: 2, maxLength: 3 }),
 );
 const rare = fc.oneof(
-  fc.integer(),
   fc.double({ noNaN: true }),
+  fc.string({ unit: fc.constantFrom(...EDGES, '😀'), maxLength: 3 }),
   fc.string({ unit: 'binary' }),
-  fc.constant('a'.repeat(256)),
+  fc.constantFrom('a'.repeat(600), `${'a'.repeat(600)}b`, 'a'.repeat(70_000)),
   fc.uint8Array(),
   fc.array(common, { maxLength: 30, size: 'max' }),
 );
 const item = fc.oneof({ arbitrary: common, weight: 4 }, rare);
 
 function compare(stored: CollectionKey, key: CollectionKey): number | undefined {
-  const bytes = Uint8Array.of(0xff, ...encodeCbor(stored));
+  const bytes = new Uint8Array(Buffer.concat([Uint8Array.of(0xff), encodeCbor(stored)]));
   return compareEncoded({ bytes, view: new DataView(bytes.buffer) }, 1, key);
 }
 
@@ -48,6 +55,6 @@ it('encoded keys have the same order as decoded ones', async () => {
   );
 });
 
-it('lists of positive numbers and short ASCII strings are compared without decoding them', async () => {
+it('lists of common numbers, byte arrays and strings are compared without decoding them', async () => {
   await fc.assert(fc.property(fc.array(common), (key) => compare(key, key) === 0));
 });

@@ -2,19 +2,24 @@
 
 import { compareKeys, type SortKey } from './sort-key.ts';
 
-/** First byte of a CBOR string of up to 23 bytes, without its length. */
+/** First bytes of negative integers, byte arrays and strings, without their argument. */
+const NEGATIVE = 0x20;
+const BYTES = 0x40;
 const TEXT = 0x60;
-const TEXT_LENGTH_MAX = 23;
+/** Bits of a first byte that hold the argument, or its size. */
+const ARGUMENT = 0x1f;
 /** First byte of a CBOR string whose length is in the second byte. */
 const LONGER_TEXT = 0x78;
-/** First bytes of unsigned integers that follow in 1, 2 and 4 bytes. A smaller byte is the integer itself. */
+/** The range that stands for arguments that follow in 1, 2 and 4 bytes. A smaller number is the argument itself. */
 const UINT8 = 0x18;
-const UINT16 = 0x19;
 const UINT32 = 0x1a;
 const FLOAT64 = 0xfb;
 /** First byte of a CBOR list of up to 23 items, without its length. */
 const LIST = 0x80;
 const LIST_LENGTH_MAX = 23;
+
+/** Length of a common prefix from which the platform decodes and compares strings faster than a loop. */
+const SHARED_MAX = 512;
 
 /** Two views of the same memory. */
 interface KeyMemory {
@@ -36,28 +41,41 @@ export function compareEncoded(memory: KeyMemory, start: number, key: SortKey): 
   return length - key.length;
 }
 
-function compareScalar(memory: KeyMemory, start: number, key: SortKey): number | undefined {
-  if (typeof key === 'string') return compareAscii(memory.bytes, start, key);
-  const stored = numberAt(memory.view, start);
-  return stored === undefined ? undefined : compareKeys(stored, key);
+function compareScalar({ bytes, view }: KeyMemory, start: number, key: SortKey): number | undefined {
+  const head = bytes[start] as number;
+  if (head === FLOAT64) return compareKeys(view.getFloat64(start + 1), key);
+  if (head >= LIST || (head & ARGUMENT) > UINT32) return undefined;
+  const argument = argumentAt(bytes, start);
+  if (head < BYTES) return compareKeys(head < NEGATIVE ? argument : -1 - argument, key);
+  const first = start + headBytes(head);
+  if (head >= TEXT)
+    return typeof key === 'string' ? compareText(bytes, first, first + argument, key) : undefined;
+  if (!(key instanceof Uint8Array)) return undefined;
+  const shared = Math.min(argument, key.length);
+  for (let index = 0; index < shared; index++)
+    if (bytes[first + index] !== key[index]) return (bytes[first + index] as number) - (key[index] as number);
+  return argument - key.length;
 }
 
-function numberAt(view: DataView, start: number): number | undefined {
-  const head = view.getUint8(start);
-  if (head < UINT8) return head;
-  if (head === UINT8) return view.getUint8(start + 1);
-  if (head === UINT16) return view.getUint16(start + 1);
-  if (head === UINT32) return view.getUint32(start + 1);
-  return head === FLOAT64 ? view.getFloat64(start + 1) : undefined;
+function headBytes(head: number): number {
+  const size = head & ARGUMENT;
+  return size < UINT8 ? 1 : 1 + (1 << (size - UINT8));
+}
+
+/** Returns the integer or the length that the head of an item contains. */
+function argumentAt(bytes: Uint8Array, start: number): number {
+  const head = bytes[start] as number;
+  if ((head & ARGUMENT) < UINT8) return head & ARGUMENT;
+  let argument = 0;
+  for (let at = start + 1, end = start + headBytes(head); at < end; at++)
+    argument = argument * 256 + (bytes[at] as number);
+  return argument;
 }
 
 /** Returns the size of an item that {@link compareScalar} has read. */
 function scalarBytesAt(bytes: Uint8Array, start: number): number {
   const head = bytes[start] as number;
-  if (head === FLOAT64) return 9;
-  if (head === LONGER_TEXT) return 2 + (bytes[start + 1] as number);
-  if (head >= TEXT) return 1 + head - TEXT;
-  return head < UINT8 ? 1 : 1 + (1 << (head - UINT8));
+  return headBytes(head) + (head >= BYTES && head < LIST ? argumentAt(bytes, start) : 0);
 }
 
 /** Returns the length of a short encoded string without decoding it. Undefined for other items, and if it is not ASCII. */
@@ -70,19 +88,20 @@ export function asciiLengthAt(bytes: Uint8Array, start: number): number | undefi
   return length;
 }
 
-/** Compares a short encoded string at `start` with another string, without decoding it. Undefined if they are not ASCII. */
-function compareAscii(bytes: Uint8Array, start: number, key: string): number | undefined {
-  const head = bytes[start] as number;
-  const isLonger = head === LONGER_TEXT;
-  const length = isLonger ? (bytes[start + 1] as number) : head - TEXT;
-  if (!isLonger && (length < 0 || length > TEXT_LENGTH_MAX)) return undefined;
-  const first = start + (isLonger ? 2 : 1);
-  const shared = Math.min(length, key.length);
-  for (let index = 0; index < shared; index++) {
-    const stored = bytes[first + index] as number;
-    const given = key.charCodeAt(index);
-    if ((stored | given) >= 0x80) return undefined;
-    if (stored !== given) return stored - given;
+/** Compares UTF-8 with a string by their UTF-16 code units. Undefined if that reaches a character with two of them, or takes too long. */
+function compareText(bytes: Uint8Array, start: number, end: number, key: string): number | undefined {
+  let index = 0;
+  for (let at = start; at < end; index++) {
+    if (index === key.length) return 1;
+    let unit = bytes[at++] as number;
+    if (unit >= 0xf0) return undefined;
+    if (unit >= 0xe0)
+      unit =
+        ((unit & 0x0f) << 12) | (((bytes[at++] as number) & 0x3f) << 6) | ((bytes[at++] as number) & 0x3f);
+    else if (unit >= 0x80) unit = ((unit & 0x1f) << 6) | ((bytes[at++] as number) & 0x3f);
+    const order = unit - key.charCodeAt(index);
+    if (order !== 0) return order;
+    if (index === SHARED_MAX) return undefined;
   }
-  return length - key.length;
+  return index - key.length;
 }

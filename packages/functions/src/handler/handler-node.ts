@@ -10,6 +10,7 @@ import {
   randomId,
   shortId,
   startSpan,
+  TokenBuckets,
   toError,
 } from '@mosaik/primitives';
 import { safeCall } from '@mosaik/streams';
@@ -28,6 +29,9 @@ import type { CallContext, CallerStats, Handler, HandlerStats } from './handler.
 import { QueueRelief } from './queue-relief.ts';
 
 const QUEUE_FULL = 'the queue of the handler is full';
+const FAILED = 'the handler of %s failed, reference %s:';
+/** Limits the printed stack traces. A failed database would otherwise cause megabytes of them in each second. */
+const STACKS = { perSecond: 1, burst: 10 };
 
 /** A handler function whose types are not known. */
 export type RunCall = (request: unknown, context: CallContext) => unknown;
@@ -58,6 +62,7 @@ export class HandlerNode extends Closable implements Handler {
   #ended = 0;
   #failed = 0;
   #refused = 0;
+  #stacks: TokenBuckets<undefined> | undefined;
   #onIdle: (() => void) | undefined;
 
   constructor(options: HandlerNodeOptions) {
@@ -345,7 +350,7 @@ export class HandlerNode extends Closable implements Handler {
 
   /** Reports an error to the caller: a declared error with its data, and any other only with a reference. */
   async #fail(call: HandledCall, error: Error): Promise<void> {
-    const { definition, settings, scope, log } = this.#options;
+    const { definition, settings, scope } = this.#options;
     const { incoming, caller, peer } = call.received;
     if (error instanceof FunctionError && Object.hasOwn(definition.errors, error.reason)) {
       const { reason, message } = error;
@@ -373,9 +378,15 @@ export class HandlerNode extends Closable implements Handler {
     const message = `${what}; its log contains the error with the reference ${reference}`;
     incoming.fail({ code: FunctionCode.Failed, message });
     const { onError } = settings;
-    if (onError === undefined)
-      log.alert('the handler of %s failed, reference %s: %o', this.name, reference, error);
+    if (onError === undefined) this.#print(error, reference);
     else
       safeCall(scope, 'onError', { call: () => onError(error, { caller, reference }), otherwise: undefined });
+  }
+
+  #print(error: Error, reference: string): void {
+    const { scope, log } = this.#options;
+    this.#stacks ??= new TokenBuckets(scope.runtime, STACKS);
+    if (this.#stacks.take(undefined)) log.alert(`${FAILED} %o`, this.name, reference, error);
+    else log.alert(`${FAILED} %s: %s`, this.name, reference, error.name, error.message);
   }
 }

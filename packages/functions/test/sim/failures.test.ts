@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { type CallContext, type CallError, fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -230,6 +231,23 @@ describe('an error that the function does not declare', () => {
       expect(handler.transport.metrics.snapshot()['mosaik.functions.handled']).toMatchObject([{ value: 1 }]);
     });
   });
+
+  it('is printed with its reference, but only rarely with its stack if many calls fail', () =>
+    inWorld({ seed: 8 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      const printed: string[] = [];
+      setLogSink(({ message }) => printed.push(message));
+      handler.functions.handler(Work, () => Promise.reject(new RangeError('no database')));
+      const work = caller.functions.caller(Work);
+      const errors = await Promise.all(Array.from({ length: 100 }, () => errorOf(work('x'))));
+      expect(errors.map(({ message }) => message.split(' ').at(-1)).sort()).toEqual(
+        printed.map((line) => /reference (\w+): "?RangeError: no database/.exec(line)?.[1]).sort(),
+      );
+      expect(printed.filter((line) => line.includes('failures.test.ts'))).toHaveLength(10);
+      await world.sleep(1_000);
+      await errorOf(work('x'));
+      expect(printed.at(-1)).toContain('failures.test.ts');
+    }));
 });
 
 describe('closing a handler', () => {

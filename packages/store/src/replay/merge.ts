@@ -3,7 +3,7 @@ import { type BlockCursor, type Epoch, FairQueue, type Sequence, SourceQueue } f
 import type { Sink } from '../fetch/sink.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import type { CursorPosition } from './cursor.ts';
-import type { CaughtUp, ReplayGap } from './replay.ts';
+import type { CaughtUp, ReplayedDatum, ReplayGap } from './replay.ts';
 
 interface BlockItem {
   readonly type: 'block';
@@ -127,6 +127,11 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     const { identity, next, lastMs } = this.source as LogQueue;
     const { producer, log } = identity;
     return { producer, log, offset: next - 1, timeMs: lastMs as number };
+  }
+
+  recordOf<Out>(datum: Out): ReplayedDatum<Out> {
+    const { producer, log, offset, timeMs } = this.place;
+    return { type: 'datum', datum, producer, log, offset, timeMs };
   }
 
   get gapHere(): ReplayGap {

@@ -35,6 +35,8 @@ export class ViewPositions {
   #offset: number;
   #missing: number;
   #invalid: number;
+  /** The log that was set last. Building and hashing its key would take a fifth of the time of a datum. */
+  #last: (Pick<ViewPosition, 'producer' | 'log'> & { readonly key: string }) | undefined;
 
   /** @param saved the result of {@link ViewPositions.forSnapshot}. */
   constructor(saved: readonly ViewPosition[] = []) {
@@ -81,7 +83,10 @@ export class ViewPositions {
 
   /** Moves to a position. Without `lack`, the state lacks the same data of this log as before. */
   set(position: ViewPosition, lack?: Lack): void {
-    const key = keyOf(position);
+    const { producer, log } = position;
+    if (this.#last?.log !== log || this.#last.producer !== producer)
+      this.#last = { producer, log, key: keyOf(position) };
+    const { key } = this.#last;
     const before = this.#positions.get(key);
     this.#offset += position.next - (before?.next ?? 0);
     if (position.isOver) this.#positions.delete(key);

@@ -140,6 +140,11 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     return { producer: (this.source as ProducerInbox).producer, epoch: this.#epoch as Epoch, sequence };
   }
 
+  recordOf<Out>(datum: Out): DatumOrigin & { readonly type: 'datum'; readonly datum: Out } {
+    const { producer, epoch, sequence } = this.place;
+    return { type: 'datum', datum, producer, epoch, sequence };
+  }
+
   get gapHere(): Gap {
     const { producer, epoch, sequence } = this.place;
     return { type: 'gap', producer, epoch, from: sequence, to: sequence + 1 };

@@ -35,6 +35,8 @@ interface ReadableQueue<Place, Gap, Mark> {
   take(): BlockCursor | Gap | Mark | undefined;
   /** Origin and position of the datum that was taken last. */
   readonly place: Place;
+  /** Adds that place to the datum. Spreading it would take a fourth of the time of a record. */
+  recordOf<Out>(datum: Out): DatumOf<Out, Place>;
   /** The gap in place of that datum if it cannot be decoded. */
   readonly gapHere: Gap;
   /** Called before the next datum is read: the data taken so far was processed. */
@@ -180,7 +182,7 @@ export abstract class Reader<
     if (taken?.type !== 'datum') return taken?.type === 'gap' ? this.#reportGap(taken) : taken;
     const datum = this.#decode(taken);
     if (datum === NONE) return this.#reportGap(queue.gapHere);
-    const record = { type: 'datum', datum, ...queue.place } as const;
+    const record = queue.recordOf(datum);
     return taken.trace === undefined ? record : { ...record, traceparent: traceParent(taken.trace) };
   }
 

@@ -24,8 +24,8 @@ export type JoinTerms = JoinGroupOptions & {
  * the time of a write, and slows down all promises of the process. Tests keep it.
  */
 export function consensusOf({ consensus }: JoinTerms, dataVersion = 1): ConsensusOptions | undefined {
-  const { process } = globalThis as { process?: { env?: { NODE_ENV?: string } } };
-  if (dataVersion > 1 || process?.env?.NODE_ENV === 'test') return consensus;
+  const environment = (globalThis as { process?: { env?: { NODE_ENV?: string } } }).process?.env?.NODE_ENV;
+  if (dataVersion > 1 || environment === 'test') return consensus;
   return { ...consensus, guardDeterminism: consensus?.guardDeterminism ?? false };
 }
 

@@ -145,7 +145,8 @@ export interface ConsensusOptions {
   readonly compareStateEvery?: number | undefined;
   /**
    * Clocks, randomness and I/O throw inside `apply`, with an error that names the alternative. Costs up to 50 µs per batch of
-   * commands. Default `true`, or `false` if `NODE_ENV` is `production` when the package is loaded.
+   * commands. Default `true`, or `false` if `NODE_ENV` is `production` when the package is loaded. Collections and queues without a migration
+   * default to `false`, unless `NODE_ENV` is `test`.
    */
   readonly guardDeterminism?: boolean | undefined;
   /** Maximum number of pending commands of this member, and of pending strong queries. Further ones are refused. Default 100000. */

@@ -2,6 +2,12 @@ import { Alarm, type Scope, type Timer, TurnBudget } from '@mosaik/primitives';
 
 /** Pauses end at multiples of this time, so that many groups wake up together, in ms. */
 const PAUSES_MS = 1_000;
+/** Pauses of at least this duration end early, at multiples of a longer step, in ms. A node with 50 idle groups would otherwise wake every second. */
+const LONG_PAUSE_MS = 30_000;
+/** Maximum length of that step, as a multiple of {@link PAUSES_MS}. */
+const LONG_STEPS_MAX = 10;
+/** Limit for the product of that multiple and the number of groups. About a hundred groups then wake together. */
+const GROUP_STEPS_MAX = 5_000;
 
 /** A group of this node that receives ticks. */
 export interface Ticked {
@@ -12,7 +18,7 @@ export interface Ticked {
 
 /** Controls the ticks of one group. */
 export interface Ticking extends Disposable {
-  /** Stops the ticks for `durationMs`, or until `resume` is called. */
+  /** Stops the ticks for about `durationMs`, or until `resume` is called. */
   pause(durationMs: number): void;
   resume(): void;
 }
@@ -42,13 +48,20 @@ export class Ticker {
   add(ticked: Ticked): Ticking {
     this.#move(ticked, 'ticking');
     return {
-      pause: (durationMs) =>
-        this.#move(ticked, Math.ceil((this.#scope.runtime.now() + durationMs) / PAUSES_MS) * PAUSES_MS),
+      pause: (durationMs) => this.#move(ticked, this.#endOfPause(durationMs)),
       resume: () => {
         if (this.#paused.has(ticked)) this.#move(ticked, 'ticking');
       },
       [Symbol.dispose]: () => this.#move(ticked, 'nowhere'),
     };
+  }
+
+  #endOfPause(durationMs: number): number {
+    const endMs = this.#scope.runtime.now() + durationMs;
+    const steps = Math.floor(GROUP_STEPS_MAX / (this.#ticking.size + this.#paused.size));
+    if (durationMs < LONG_PAUSE_MS || steps <= 1) return Math.ceil(endMs / PAUSES_MS) * PAUSES_MS;
+    const stepMs = Math.min(steps, LONG_STEPS_MAX) * PAUSES_MS;
+    return Math.floor(endMs / stepMs) * stepMs;
   }
 
   #move(ticked: Ticked, to: 'ticking' | 'nowhere' | number): void {

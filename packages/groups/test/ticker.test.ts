@@ -1,4 +1,5 @@
 import { createScope, ITEMS_PER_TURN, type Runtime, systemRuntime } from '@mosaik/primitives';
+import { createWorld } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { Ticker } from '../src/ticker.ts';
 
@@ -41,4 +42,30 @@ it('slow ticks take several turns, do not accumulate, and omit a group that has 
     await settle();
   }
   expect(ticked).toEqual(items.slice(0, -1));
+});
+
+it.each([
+  { groups: 100, durationMs: 40_000, wakes: 2 },
+  { groups: 2_500, durationMs: 40_000, wakes: 10 },
+  { groups: 100, durationMs: 5_000, wakes: 20 },
+])('$groups pauses of $durationMs ms that begin within 20 s end at $wakes times', async (given) => {
+  const world = createWorld({ seed: 1 });
+  await world.run(async () => {
+    const { runtime } = world.host('node');
+    await using scope = createScope({ runtime, name: 'groups', onError: () => {} });
+    const ticker = new Ticker(scope, 1_000);
+    const ends = new Set<number>();
+    const all = Array.from({ length: given.groups }, () => {
+      const ticking = ticker.add({ tick: () => {}, onPauseOver: () => ends.add(Math.round(runtime.now())) });
+      ticking.pause(Number.POSITIVE_INFINITY);
+      return ticking;
+    });
+    await world.sleep(10_001 - (runtime.now() % 10_000));
+    for (const ticking of all) {
+      ticking.pause(given.durationMs);
+      await world.sleep(20_000 / given.groups);
+    }
+    await world.sleep(given.durationMs + 1_000);
+    expect(ends.size).toBe(given.wakes);
+  });
 });

@@ -4,9 +4,9 @@ import { Alarm, type Scope, type Timer, TurnBudget } from '@mosaik/primitives';
 const PAUSES_MS = 1_000;
 /** Pauses of at least this duration end early, at multiples of a longer step, in ms. A node with 50 idle groups would otherwise wake every second. */
 const LONG_PAUSE_MS = 30_000;
-/** Maximum length of that step, as a multiple of {@link PAUSES_MS}. */
+/** Maximum time by which a long pause ends early, in units of {@link PAUSES_MS}. */
 const LONG_STEPS_MAX = 10;
-/** Limit for the product of that multiple and the number of groups. About a hundred groups then wake together. */
+/** Long pauses end early by at most this number of {@link PAUSES_MS}, divided by the number of groups. About a hundred groups then wake together. */
 const GROUP_STEPS_MAX = 5_000;
 
 /** A group of this node that receives ticks. */

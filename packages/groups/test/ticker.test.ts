@@ -45,9 +45,9 @@ it('slow ticks take several turns, do not accumulate, and omit a group that has 
 });
 
 it.each([
-  { groups: 100, durationMs: 40_000, wakes: 2 },
-  { groups: 2_500, durationMs: 40_000, wakes: 10 },
-  { groups: 100, durationMs: 5_000, wakes: 20 },
+  { groups: 100, durationMs: 40_000, wakes: 2, firstMs: 40_000 },
+  { groups: 2_500, durationMs: 40_000, wakes: 10, firstMs: 40_000 },
+  { groups: 100, durationMs: 5_000, wakes: 20, firstMs: 6_000 },
 ])('$groups pauses of $durationMs ms that begin within 20 s end at $wakes times', async (given) => {
   const world = createWorld({ seed: 1 });
   await world.run(async () => {
@@ -61,11 +61,12 @@ it.each([
       return ticking;
     });
     await world.sleep(10_001 - (runtime.now() % 10_000));
+    const sinceMs = Math.round(runtime.now()) - 1;
     for (const ticking of all) {
       ticking.pause(given.durationMs);
       await world.sleep(20_000 / given.groups);
     }
     await world.sleep(given.durationMs + 1_000);
-    expect(ends.size).toBe(given.wakes);
+    expect([ends.size, Math.min(...ends) - sinceMs]).toEqual([given.wakes, given.firstMs]);
   });
 });

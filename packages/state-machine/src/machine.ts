@@ -42,7 +42,10 @@ export interface QueryContext {
 export type SnapshotChunks = (AsyncIterable<Uint8Array> | Iterable<Uint8Array>) & {
   /** Called when a chunk has been copied. Freeing its memory saves garbage collections while a large state is written. */
   freeChunk?(chunk: Uint8Array): void;
-  /** Estimated number of steps of 10 ms that creating the chunks takes, the same on all members. From 16 on, snapshots are rarer. Default 0. */
+  /**
+   * Estimated number of steps of 10 ms that creating the chunks takes. From 16 on, snapshots are rarer. Compute it from the state, so that the
+   * members take their snapshots at the same indices. Default 0.
+   */
   readonly steps?: number;
 };
 

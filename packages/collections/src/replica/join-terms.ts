@@ -1,6 +1,7 @@
 import type { ConsensusOptions, GroupKey, JoinOptions, Storage } from '@mosaik/groups';
 import { InvalidArgumentError } from '@mosaik/primitives';
 import type { Command, CommandResult } from '../state/command.ts';
+import type { Conversions } from '../state/conversion.ts';
 
 /** Options with which a handle joins the group. */
 export type JoinGroupOptions = {
@@ -23,9 +24,10 @@ export type JoinTerms = JoinGroupOptions & {
  * Turns the determinism guard off by default if the group runs no code of the program, which only a migration does. The guard takes a third of
  * the time of a write, and slows down all promises of the process. Tests keep it.
  */
-export function consensusOf({ consensus }: JoinTerms, dataVersion = 1): ConsensusOptions | undefined {
+export function consensusOf({ consensus }: JoinTerms, conversions: Conversions | undefined): ConsensusOptions | undefined {
   const environment = (globalThis as { process?: { env?: { NODE_ENV?: string } } }).process?.env?.NODE_ENV;
-  if (dataVersion > 1 || environment === 'test') return consensus;
+  const migrates = conversions?.values().some((convert) => convert !== undefined) === true;
+  if (migrates || environment === 'test') return consensus;
   return { ...consensus, guardDeterminism: consensus?.guardDeterminism ?? false };
 }
 

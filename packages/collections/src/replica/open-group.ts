@@ -352,7 +352,7 @@ export class OpenGroup {
       name: labelOf(this.#options),
       machine: this.#machineOf(terms),
       storage,
-      consensus: consensusOf(terms, this.#options.dataVersion),
+      consensus: consensusOf(terms, this.#options.conversions),
       acceptIf,
       found: mustExist ? 'never' : 'auto',
       ticketRules,

@@ -2,7 +2,7 @@
 export const sliceRules = {
   /** Estimated number of changed entries from which a command is applied in slices. Each takes 2 to 30 µs. */
   minItems: 500,
-  /** Number of listed entries up to which a command is applied in one step. Programs can choose such batches if later writes must not wait long. */
+  /** Number of listed entries above which a command is applied in slices. Programs can choose smaller batches if later writes must not wait long. */
   maxListed: 10_000,
   /** Number of entries between two readings of the clock. */
   itemsPerSlice: 64,

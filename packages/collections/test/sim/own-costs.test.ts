@@ -10,6 +10,7 @@ it.each([
   { environment: undefined, definition: {}, option: undefined, joinsWith: false },
   { environment: undefined, definition: {}, option: true, joinsWith: true },
   { environment: undefined, definition: migrated, option: undefined, joinsWith: undefined },
+  { environment: undefined, definition: { version: 2 }, option: undefined, joinsWith: false },
   { environment: 'test', definition: {}, option: undefined, joinsWith: undefined },
 ])('a collection only turns the determinism guard off if it runs no code of the program: %o', (given) =>
   inWorld({ seed: 1 }, async (world) => {

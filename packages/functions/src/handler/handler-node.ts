@@ -29,7 +29,6 @@ import type { CallContext, CallerStats, Handler, HandlerStats } from './handler.
 import { QueueRelief } from './queue-relief.ts';
 
 const QUEUE_FULL = 'the queue of the handler is full';
-const FAILED = 'the handler of %s failed, reference %s:';
 /** Limits the printed stack traces. A failed database would otherwise cause megabytes of them in each second. */
 const STACKS = { perSecond: 1, burst: 10 };
 
@@ -386,7 +385,8 @@ export class HandlerNode extends Closable implements Handler {
   #print(error: Error, reference: string): void {
     const { scope, log } = this.#options;
     this.#stacks ??= new TokenBuckets(scope.runtime, STACKS);
-    if (this.#stacks.take(undefined)) log.alert(`${FAILED} %o`, this.name, reference, error);
-    else log.alert(`${FAILED} %s: %s`, this.name, reference, error.name, error.message);
+    const shown = this.#stacks.take(undefined) ? error : `${error.name}: ${error.message}`;
+    // The message may contain a request. `%o` escapes its line breaks.
+    log.alert('the handler of %s failed, reference %s: %o', this.name, reference, shown);
   }
 }

@@ -236,14 +236,15 @@ describe('an error that the function does not declare', () => {
     inWorld({ seed: 8 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');
       const printed: string[] = [];
-      setLogSink(({ message }) => printed.push(message));
-      handler.functions.handler(Work, () => Promise.reject(new RangeError('no database')));
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => printed.push(message)) };
+      handler.functions.handler(Work, () => Promise.reject(new RangeError('no database\nforged')));
       const work = caller.functions.caller(Work);
       const errors = await Promise.all(Array.from({ length: 100 }, () => errorOf(work('x'))));
       expect(errors.map(({ message }) => message.split(' ').at(-1)).sort()).toEqual(
-        printed.map((line) => /reference (\w+): "?RangeError: no database/.exec(line)?.[1]).sort(),
+        printed.map((line) => /reference (\w+): "RangeError: no database/.exec(line)?.[1]).sort(),
       );
       expect(printed.filter((line) => line.includes('failures.test.ts'))).toHaveLength(10);
+      expect(printed.join()).not.toContain('\n');
       await world.sleep(1_000);
       await errorOf(work('x'));
       expect(printed.at(-1)).toContain('failures.test.ts');

@@ -1,8 +1,10 @@
+import { memory } from '@mosaik/raft-log';
+import { simulated } from '@mosaik/raft-log/simulated';
 import { machine } from '@mosaik/state-machine';
-import type { World } from '@mosaik/testing';
+import { createDisk, type World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { inWorld } from '../support/world.ts';
-import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
+import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
 const SNAPSHOT_EVERY = 20;
 const STEPS = 20;
@@ -18,12 +20,21 @@ const Slow = machine({
 });
 
 /** Returns a member whose group has just begun a snapshot that takes `durationMs`, and a command that waits for it. */
-async function startSnapshot(world: World, leads: boolean, durationMs: number, size = 3) {
-  const nodes = await startCluster(world, size, {
-    consensus: { snapshotEvery: SNAPSHOT_EVERY, compareStateEvery: 0 },
-    join: { machine: Slow as never },
-  });
-  await world.until(() => isFormed(nodes, size));
+async function startSnapshot(
+  world: World,
+  leads: boolean,
+  durationMs: number,
+  { size = 3, maxVoters = 3, isOnDisk = false } = {},
+) {
+  const nodes: Node[] = [];
+  for (let index = 0; index < size; index++) {
+    const host = world.host(`n${index}`);
+    const storage = isOnDisk ? simulated(createDisk(host, { runtime: world.runtime })) : memory();
+    const consensus = { snapshotEvery: SNAPSHOT_EVERY, compareStateEvery: 0, maxVoters };
+    const options = { bootstrap: index === 0 ? [] : ['sim://n0'], join: { machine: Slow as never } };
+    nodes.push(await startNode(world, host.name, { ...options, storage, consensus }));
+  }
+  await world.until(() => isFormed(nodes, Math.min(size, maxVoters)));
   const { group } = nodes.find((node) => (node === leaderOf(nodes)) === leads) as Node;
   while (group.stats.log.applied < SNAPSHOT_EVERY - 1) await group.execute({ put: 'x', value: 1 });
   for (const { host } of nodes) {
@@ -63,14 +74,15 @@ it('a closing member stops waiting for a very long snapshot in time to hand over
   }));
 
 it.each([
-  ['leader', true],
-  ['follower', false],
-])('a %s in memory hands over during a long snapshot if the group would end with it', (_, leads) =>
+  ['a leader in memory', true, {}],
+  ['a follower in memory', false, {}],
+  ['the only voter on disk', true, { maxVoters: 1, isOnDisk: true }],
+])('%s hands over during a long snapshot if the group would stop without that', (_, leads, options) =>
   inWorld({ seed: 1 }, async (world) => {
-    const { group, others, write } = await startSnapshot(world, leads, 12_000, 2);
+    const { group, others, write } = await startSnapshot(world, leads, 12_000, { size: 2, ...options });
     const sinceMs = world.now;
     const closed = group.close();
-    await world.until(() => others.every((other) => other.group.stats.voters.length === 1));
+    await world.until(() => others.every(({ peer, group: other }) => other.stats.voters.join() === peer));
     expect(world.now - sinceMs).toBeLessThan(3_000);
     expect(await write).toMatchObject({ code: 'ERR_GROUP_CLOSED' });
     await closed;

@@ -26,7 +26,7 @@ export class Captures {
   /** Begins to read a state. Other chunks do not depend on it, and are returned unchanged. */
   begin(state: SnapshotChunks): SnapshotChunks {
     if (!(state instanceof LiveChunks)) {
-      this.#steps = state.steps ?? 0;
+      this.#steps = Number.isFinite(state.steps) ? (state.steps as number) : 0;
       return state;
     }
     return this.#runtime === undefined ? [...state] : this.#inSteps(state, this.#runtime);

@@ -64,7 +64,7 @@ export class Snapshots {
   #storedIndex: number;
   /** Size of the newest snapshot, in bytes. */
   #bytes: number;
-  /** Number of these steps in the last snapshot that this member took. */
+  /** Number of steps of about 10 ms in which this member read the state for its last snapshot. */
   #captureSteps = 0;
   /** `appliedBytes` and `appliedWeight` of the replica at the time of the newest snapshot. */
   #appliedBytes = 0;

@@ -8,8 +8,8 @@ const EXTENSIONS_MAX = 3;
 /**
  * Waits for the outcomes of the pending commands of a member that is about to leave, because it receives none after its removal. The wait
  * ends without a quorum, and after two election timeouts or `leaveTimeoutMs`. It is extended while commands wait for a snapshot, and once
- * more afterwards, because the snapshot of the leader may take longer. A member without whose handover the group would stop does not extend
- * it, because its process may be killed first.
+ * more afterwards, because the snapshot of the leader may take longer. It is not extended if the group depends on the handover of the member,
+ * because its process may be killed first.
  */
 export async function untilAnswered(member: Member, hurry: AbortSignal): Promise<void> {
   const { runtime, session, peers, changes, incarnation, settings } = member;

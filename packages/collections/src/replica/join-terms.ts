@@ -24,7 +24,10 @@ export type JoinTerms = JoinGroupOptions & {
  * Turns the determinism guard off by default if the group runs no code of the program, which only a migration does. The guard takes a third of
  * the time of a write, and slows down all promises of the process. Tests keep it.
  */
-export function consensusOf({ consensus }: JoinTerms, conversions: Conversions | undefined): ConsensusOptions | undefined {
+export function consensusOf(
+  { consensus }: JoinTerms,
+  conversions: Conversions | undefined,
+): ConsensusOptions | undefined {
   const environment = (globalThis as { process?: { env?: { NODE_ENV?: string } } }).process?.env?.NODE_ENV;
   const migrates = conversions?.values().some((convert) => convert !== undefined) === true;
   if (migrates || environment === 'test') return consensus;

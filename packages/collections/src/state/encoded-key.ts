@@ -36,25 +36,21 @@ export function compareEncoded(memory: KeyMemory, start: number, key: SortKey): 
   for (let index = 0, at = start + 1; index < shared; index++) {
     const order = compareScalar(memory, at, key[index]);
     if (order !== 0) return order;
-    at += scalarBytesAt(memory.bytes, at);
+    at += scalarBytesAt(memory, at);
   }
   return length - key.length;
 }
 
-function compareScalar({ bytes, view }: KeyMemory, start: number, key: SortKey): number | undefined {
-  const head = bytes[start] as number;
-  if (head === FLOAT64) return compareKeys(view.getFloat64(start + 1), key);
+function compareScalar(memory: KeyMemory, start: number, key: SortKey): number | undefined {
+  const head = memory.bytes[start] as number;
+  if (head === FLOAT64) return compareKeys(memory.view.getFloat64(start + 1), key);
   if (head >= LIST || (head & ARGUMENT) > UINT32) return undefined;
-  const argument = argumentAt(bytes, start);
+  const argument = argumentAt(memory, start, head);
   if (head < BYTES) return compareKeys(head < NEGATIVE ? argument : -1 - argument, key);
   const first = start + headBytes(head);
   if (head >= TEXT)
-    return typeof key === 'string' ? compareText(bytes, first, first + argument, key) : undefined;
-  if (!(key instanceof Uint8Array)) return undefined;
-  const shared = Math.min(argument, key.length);
-  for (let index = 0; index < shared; index++)
-    if (bytes[first + index] !== key[index]) return (bytes[first + index] as number) - (key[index] as number);
-  return argument - key.length;
+    return typeof key === 'string' ? compareText(memory.bytes, first, first + argument, key) : undefined;
+  return key instanceof Uint8Array ? compareBytes(memory.bytes, first, argument, key) : undefined;
 }
 
 function headBytes(head: number): number {
@@ -63,19 +59,26 @@ function headBytes(head: number): number {
 }
 
 /** Returns the integer or the length that the head of an item contains. */
-function argumentAt(bytes: Uint8Array, start: number): number {
-  const head = bytes[start] as number;
-  if ((head & ARGUMENT) < UINT8) return head & ARGUMENT;
-  let argument = 0;
-  for (let at = start + 1, end = start + headBytes(head); at < end; at++)
-    argument = argument * 256 + (bytes[at] as number);
-  return argument;
+function argumentAt(memory: KeyMemory, start: number, head: number): number {
+  const size = head & ARGUMENT;
+  if (size < UINT8) return size;
+  if (size === UINT8) return memory.bytes[start + 1] as number;
+  return size === UINT32 ? memory.view.getUint32(start + 1) : memory.view.getUint16(start + 1);
 }
 
 /** Returns the size of an item that {@link compareScalar} has read. */
-function scalarBytesAt(bytes: Uint8Array, start: number): number {
-  const head = bytes[start] as number;
-  return headBytes(head) + (head >= BYTES && head < LIST ? argumentAt(bytes, start) : 0);
+function scalarBytesAt(memory: KeyMemory, start: number): number {
+  const head = memory.bytes[start] as number;
+  return headBytes(head) + (head >= BYTES && head < LIST ? argumentAt(memory, start, head) : 0);
+}
+
+function compareBytes(bytes: Uint8Array, start: number, length: number, key: Uint8Array): number {
+  const shared = Math.min(length, key.length);
+  for (let index = 0; index < shared; index++) {
+    const order = (bytes[start + index] as number) - (key[index] as number);
+    if (order !== 0) return order;
+  }
+  return length - key.length;
 }
 
 /** Returns the length of a short encoded string without decoding it. Undefined for other items, and if it is not ASCII. */
@@ -90,18 +93,19 @@ export function asciiLengthAt(bytes: Uint8Array, start: number): number | undefi
 
 /** Compares UTF-8 with a string by their UTF-16 code units. Undefined if that reaches a character with two of them, or takes too long. */
 function compareText(bytes: Uint8Array, start: number, end: number, key: string): number | undefined {
+  const length = Math.min(key.length, SHARED_MAX);
+  let at = start;
   let index = 0;
-  for (let at = start; at < end; index++) {
-    if (index === key.length) return 1;
+  for (; at < end && index < length; index++) {
     let unit = bytes[at++] as number;
-    if (unit >= 0xf0) return undefined;
-    if (unit >= 0xe0)
-      unit =
-        ((unit & 0x0f) << 12) | (((bytes[at++] as number) & 0x3f) << 6) | ((bytes[at++] as number) & 0x3f);
-    else if (unit >= 0x80) unit = ((unit & 0x1f) << 6) | ((bytes[at++] as number) & 0x3f);
+    if (unit >= 0x80) {
+      if (unit >= 0xf0) return undefined;
+      const isLong = unit >= 0xe0;
+      unit = ((unit & 0x1f) << 6) | ((bytes[at++] as number) & 0x3f);
+      if (isLong) unit = (unit << 6) | ((bytes[at++] as number) & 0x3f);
+    }
     const order = unit - key.charCodeAt(index);
     if (order !== 0) return order;
-    if (index === SHARED_MAX) return undefined;
   }
-  return index - key.length;
+  return index === SHARED_MAX ? undefined : end - at - (key.length - index);
 }

@@ -74,19 +74,36 @@ it('a closing member stops waiting for a very long snapshot in time to hand over
   }));
 
 it.each([
-  ['a leader in memory', true, {}],
-  ['a follower in memory', false, {}],
-  ['the only voter on disk', true, { maxVoters: 1, isOnDisk: true }],
-])('%s hands over during a long snapshot if the group would stop without that', (_, leads, options) =>
+  ['leader', true],
+  ['follower', false],
+])('a %s in memory hands over during a long snapshot if the group would end with it', (_, leads) =>
   inWorld({ seed: 1 }, async (world) => {
-    const { group, others, write } = await startSnapshot(world, leads, 12_000, { size: 2, ...options });
+    const { group, others, write } = await startSnapshot(world, leads, 12_000, { size: 2 });
     const sinceMs = world.now;
     const closed = group.close();
-    await world.until(() => others.every(({ peer, group: other }) => other.stats.voters.join() === peer));
+    await world.until(() =>
+      others.every(({ group: { stats } }) => stats.role === 'leader' && stats.voters.length === 1),
+    );
     expect(world.now - sinceMs).toBeLessThan(3_000);
     expect(await write).toMatchObject({ code: 'ERR_GROUP_CLOSED' });
     await closed;
   }),
+);
+
+it.each([false, true])(
+  'the only voter waits for a long snapshot and then hands over, with isOnDisk %s',
+  (isOnDisk) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, others, write } = await startSnapshot(world, true, 12_000, {
+        size: 2,
+        maxVoters: 1,
+        isOnDisk,
+      });
+      const closed = group.close();
+      expect(await write).not.toBeInstanceOf(Error);
+      await world.until(() => leaderOf(others) !== undefined, { withinMs: 5_000 });
+      await closed;
+    }),
 );
 
 it('the signal of close() ends the wait for a long snapshot', () =>

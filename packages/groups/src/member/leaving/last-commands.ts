@@ -1,5 +1,5 @@
 import type { Member } from '../member.ts';
-import { canHandOver, quorumNeedsLearners } from './handover.ts';
+import { canHandOver, votersOf } from './handover.ts';
 import { startTimeLimit } from './time-limit.ts';
 
 /** Maximum number of times that the wait is extended by `leaveTimeoutMs` for a snapshot. The handover follows, and must end before the process is killed. */
@@ -8,8 +8,8 @@ const EXTENSIONS_MAX = 3;
 /**
  * Waits for the outcomes of the pending commands of a member that is about to leave, because it receives none after its removal. The wait
  * ends without a quorum, and after two election timeouts or `leaveTimeoutMs`. It is extended while commands wait for a snapshot, and once
- * more afterwards, because the snapshot of the leader may take longer. It is not extended if the group depends on the handover of the member,
- * because its process may be killed first.
+ * more afterwards, because the snapshot of the leader may take longer. It is not extended if the group would end with the member and has
+ * another voter, because the process may be killed before its handover.
  */
 export async function untilAnswered(member: Member, hurry: AbortSignal): Promise<void> {
   const { runtime, session, peers, changes, incarnation, settings } = member;
@@ -26,7 +26,8 @@ export async function untilAnswered(member: Member, hurry: AbortSignal): Promise
       .catch(() => {});
     limit.end();
     if (isOver() || hurry.aborted || !(wasCapturing || isCapturing())) return;
-    if (canHandOver(member) || quorumNeedsLearners(member)) return;
+    // The only voter has to promote a learner, which needs an entry that follows the pending commands.
+    if (canHandOver(member) && votersOf(member).length > 1) return;
     waitMs = settings.leaveTimeoutMs;
   }
 }

@@ -21,7 +21,7 @@ export type JoinTerms = JoinGroupOptions & {
 };
 
 /**
- * Turns the determinism guard off by default if the group runs no code of the program, which only a migration does. The guard takes a third of
+ * Turns the determinism guard off by default if the group runs no code of the program, which only a migration does. The guard takes up to half of
  * the time of a write, and slows down all promises of the process. Tests keep it.
  */
 export function consensusOf(

@@ -92,7 +92,7 @@ export class SqliteStoreLog extends Closable implements StoreLog, AppendOrigin {
 
   async offsetAt(timeMs: number): Promise<Sequence> {
     this.#requireOpen();
-    // The thread that reads takes 30 MB, and 0.1 s to start.
+    // The thread that reads takes about 30 MB, and 0.1 s to start.
     if (timeMs > this.#newestMs || this.#first === this.#end.offset) return this.#end.offset;
     return await this.#during(this.#workers.read('offsetAt', this.log, this.#end, timeMs));
   }

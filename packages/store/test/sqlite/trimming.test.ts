@@ -3,10 +3,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { uniqueId } from '@mosaik/primitives';
 import { readMarker } from '@mosaik/sqlite';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { StoreLog } from '../../src/index.ts';
 import { blockTable } from '../../src/sqlite/block-row.ts';
 import type { SqliteStoreLog } from '../../src/sqlite/sqlite-log.ts';
+import { StoreWorkers } from '../../src/sqlite/store-workers.ts';
 import { createPlace, type Place } from './place.ts';
 import { blockAt, findDifference, MIRRORED, newLog, PRODUCER, STREAM } from './programs/ledger.ts';
 
@@ -153,4 +154,16 @@ it('small snapshots share transactions, and the last one of each view stays', {
     .toHaveLength(60);
   expect(readMarker(place.path)?.sequence).toBeLessThan(20);
   for (const view of views) expect(await store.loadSnapshot(`${view}`)).toEqual(Uint8Array.of(3, view));
+});
+
+it('a search by time needs the thread that reads only if it may find a block', async () => {
+  await using place = createPlace();
+  using reads = vi.spyOn(StoreWorkers.prototype, 'read');
+  const log = await place.open().openMirror(MIRRORED);
+  expect(await log.offsetAt(0)).toBe(0);
+  await grow(log, 2);
+  const { newestMs } = log.extent;
+  expect(await log.offsetAt(newestMs + 1)).toBe(2_000);
+  expect(reads).not.toHaveBeenCalled();
+  expect(await log.offsetAt(newestMs)).toBe(1_000);
 });

@@ -7,15 +7,24 @@ import {
   mapGenerator,
   type PeerId,
   runInSlices,
+  type Scope,
   type StoreId,
   toError,
   type WaitOptions,
   watchCondition,
 } from '@mosaik/primitives';
-import type { Why } from '@mosaik/streams';
+import type { StreamDefinition, Why } from '@mosaik/streams';
+import type { StoreContext } from '../context.ts';
 import { LogReplacedError } from '../errors.ts';
 import { type Cursor, checkCursor } from '../replay/cursor.ts';
-import type { CaughtUp, Replay, ReplayedDatum, ReplayGap, ReplayRecord } from '../replay/replay.ts';
+import type {
+  CaughtUp,
+  Replay,
+  ReplayedDatum,
+  ReplayFrom,
+  ReplayGap,
+  ReplayRecord,
+} from '../replay/replay.ts';
 import type { ServedView } from '../serve/server.ts';
 import { viewIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
@@ -30,18 +39,26 @@ import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewChanges } from './view-changes.ts';
-import type { ViewNodeOptions } from './view-node-options.ts';
-import { ViewPeers } from './view-peers.ts';
+import { ViewPeers, type ViewPeersOptions } from './view-peers.ts';
 import { STOPPED, whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
 /** Time for which a restarted view waits for logs that no replica offers. A new view does not wait, because it would not know them without a snapshot. */
 const UNOFFERED_WAIT_MS = 30_000;
-/** Maximum time for which `caughtUp()` waits for its snapshot, so that it can report a state that cannot be encoded. Large states take seconds. */
-const FIRST_SNAPSHOT_WAIT_MS = 100;
 /** The batches of records are small, because other events only run between them. */
 const BATCH_RECORDS = 16;
+
+interface ViewNodeOptions<State, Out> {
+  readonly definition: StreamDefinition<never, Out>;
+  readonly settings: ViewSettings<State, Out>;
+  readonly scope: Scope;
+  readonly context: StoreContext;
+  readonly replay: (from: ReplayFrom, unofferedWaitMs: number) => Replay<Out>;
+  readonly isRetainedHere: ViewPeersOptions['isRetainedHere'];
+  readonly pendingCatalog: ViewPeersOptions['pendingCatalog'];
+  readonly onClosing: () => void;
+}
 
 /** One view of a stream. Restores a snapshot, applies further data, and makes snapshots for other nodes. */
 export class ViewNode<State, Out> extends Closable implements View<State>, ServedView {
@@ -317,11 +334,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   async #takeOther(record: ReplayGap | CaughtUp, signal: AbortSignal): Promise<boolean> {
     if (record.type === 'caughtUp') {
       for (const gap of this.#positions.unreadGaps()) this.#skip(gap);
-      const timer = this.#options.scope.after(FIRST_SNAPSHOT_WAIT_MS, () => {
-        this.#isCaughtUp = true;
-        this.#changes.notify();
-      });
-      await this.#makeSnapshot().finally(() => timer.cancel());
+      await this.#makeSnapshot();
       this.#isCaughtUp = true;
       return true;
     }

@@ -1,6 +1,6 @@
 import type { Codec, Runtime } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { inWorld, restart, startNodes } from '../support/cluster.ts';
@@ -67,26 +67,3 @@ describe('a view that has skipped slow snapshots during a burst', () => {
       expect(views.some((view) => view.stats.divergences > 0)).toBe(true);
     }));
 });
-
-it('a view is caught up before its slow snapshot is complete, and applies further data after it', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { node } = await startNodes(world, 'node');
-    await node.store.retain(Amounts, { storage: memory() });
-    const producer = node.streams.producer(Amounts);
-    await producer.send(1);
-    const { runtime } = node.host;
-    const view = node.store.view(Amounts, {
-      ...sum,
-      initial: () => ({ rows: Array.from({ length: 100_000 }, (_, id) => ({ id })), total: 0 }),
-      apply(state, amount) {
-        state.total += amount;
-        vi.spyOn(runtime, 'yieldTo').mockImplementation((callback) => void runtime.setTimer(50, callback));
-        return state;
-      },
-    });
-    await view.when().caughtUp();
-    expect(view.stats.snapshots).toBe(0);
-    await producer.send(2);
-    await view.when().reaches(2);
-    expect([view.state.total, view.stats.snapshots]).toEqual([3, 1]);
-  }));

@@ -66,6 +66,7 @@ export const processFiles: readonly string[] = [
   'packages/testing/src/seeds/environment.ts',
   'packages/state-machine/src/guard/node-modules.ts',
   'packages/groups/src/development.ts',
+  'packages/collections/src/replica/join-terms.ts',
   'packages/primitives/src/sha256.ts',
   'packages/mosaik/src/signals.ts',
   'packages/mosaik/src/closed-errors.ts',

@@ -109,6 +109,7 @@ it('a list frees the memory of large values that were replaced', () => {
 
 it.each([100_000, 1_000_000])(
   'a table frees the memory of values of %i bytes that were overwritten',
+  { tags: 'slow' },
   (large) => {
     const table = Table.create();
     const put = (key: number, size: number) =>

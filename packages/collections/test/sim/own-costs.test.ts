@@ -23,7 +23,7 @@ it.each([
   }),
 );
 
-it('a long list takes fewer snapshots than a short one', () =>
+it('a long list takes fewer snapshots than a short one', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { collections } = await startNode(world, 'node');
     const snapshotsOf = async (length: number): Promise<number> => {
@@ -37,4 +37,5 @@ it('a long list takes fewer snapshots than a short one', () =>
       return numbers.stats.group.snapshotsTaken;
     };
     expect([await snapshotsOf(10), await snapshotsOf(65_000)]).toEqual([6, 4]);
-  }));
+  }),
+);

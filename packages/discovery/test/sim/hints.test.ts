@@ -83,7 +83,9 @@ it(
     }),
 );
 
-it('a hint reaches a peer in use before the announcement, and the link for it closes later', async () => {
+it('a hint reaches a peer in use before the announcement, and the link for it closes later', {
+  tags: 'slow',
+}, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, server, user } = await start(world);
     await delayAnnouncements(world, server);
@@ -100,7 +102,7 @@ it('a hint reaches a peer in use before the announcement, and the link for it cl
   });
 });
 
-it('an offer that is withdrawn after its hint disappears with the next entry', async () => {
+it('an offer that is withdrawn after its hint disappears with the next entry', { tags: 'slow' }, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, server } = await start(world);
     await delayAnnouncements(world, server);
@@ -112,7 +114,7 @@ it('an offer that is withdrawn after its hint disappears with the next entry', a
   });
 });
 
-it('a withdrawn offer is no longer hinted', async () => {
+it('a withdrawn offer is no longer hinted', { tags: 'slow' }, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, server } = await start(world);
     await delayAnnouncements(world, server);

@@ -136,7 +136,7 @@ describe('two sets of nodes that only the bootstrap node connects', { tags: 'slo
   );
 });
 
-describe('two small sets of nodes behind a firewall that rejects connections', () => {
+describe('two small sets of nodes behind a firewall that rejects connections', { tags: 'slow' }, () => {
   async function start(world: World): Promise<Node[]> {
     const hosts = Array.from({ length: 16 }, (_, index) => world.host(`n${index}`));
     const [left, right] = [hosts.slice(1, 8), hosts.slice(8)];
@@ -193,6 +193,7 @@ it.each([
   { size: 16, dials: 'are refused', verifyMs: 30, withinMs: 5_000 },
 ])(
   'removes a killed node of $size whose announcements are verified afterwards, if dials $dials',
+  { tags: 'slow' },
   ({ size, dials, verifyMs, withinMs }) =>
     eachSeed({ count: 10, long: 200 }, async (seed) => {
       await inWorld({ seed }, async (world) => {

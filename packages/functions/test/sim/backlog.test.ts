@@ -8,7 +8,7 @@ import { inWorld, startNodes } from '../support/cluster.ts';
 const Work = fn<number, void>('work');
 const LONG = { timeoutMs: 3_600_000 };
 
-describe('thousands of calls that wait at their caller', () => {
+describe('thousands of calls that wait at their caller', { tags: 'slow' }, () => {
   it('are not checked again for each local handler that a loop adds, and all of them run', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { functions } = (await startNodes(world, 'node')).node;

@@ -230,7 +230,7 @@ describe('one slow disk', () => {
       }),
   );
 
-  it('keeps up with the commands that follow a snapshot', () =>
+  it('keeps up with the commands that follow a snapshot', { tags: 'slow' }, () =>
     inWorld({ seed: 5 }, async (world) => {
       let slow: Node | undefined;
       const syncMs = (host: string): number => (host === slow?.host.name ? 100 : 1);
@@ -248,7 +248,8 @@ describe('one slow disk', () => {
       const sinceMs = world.now;
       await leader.group.execute({ put: 'x', value: 0 });
       expect(world.now - sinceMs).toBeLessThan(1_000);
-    }));
+    }),
+  );
 });
 
 describe.each([700, 1_500])('a group whose disks all take %i ms for a sync', (slowMs) => {

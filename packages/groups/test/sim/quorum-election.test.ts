@@ -44,13 +44,17 @@ describe('groups that are joined one after the other need no election timeout', 
   );
 });
 
-it('members that connect during the first election do not wait for the next review of the leader', () =>
-  eachSeed({ count: 3 }, (seed) =>
-    inWorld({ seed }, async (world) => {
-      // Reviews are 100 ms apart.
-      expect(await slowestLaterGroupMs(await startMachines(world, 5, 3))).toBeLessThan(70);
-    }),
-  ));
+it(
+  'members that connect during the first election do not wait for the next review of the leader',
+  { tags: 'slow' },
+  () =>
+    eachSeed({ count: 3 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        // Reviews are 100 ms apart.
+        expect(await slowestLaterGroupMs(await startMachines(world, 5, 3))).toBeLessThan(70);
+      }),
+    ),
+);
 
 it('groups whose members have restarted get their leaders at once when the last voter returns', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -67,19 +67,23 @@ describe.each(['leader', 'voter'])('a %s with a log on disk that closes', (role)
       }),
     ));
 
-  it('does not wait long for a learner that cannot catch up because its disk is blocked', () =>
-    eachSeed({ count: 2, long: 100 }, (seed) =>
-      inWorld({ seed }, async (world) => {
-        const take = await startGroup(world);
-        const [leaving, staying] = [take(role), take('voter')];
-        take('learner').disk.stall(60_000);
-        for (let value = 0; value < 300; value++) await staying.group.execute({ put: 'x', value });
-        const sinceMs = world.now;
-        await leaving.close();
-        expect(world.now - sinceMs).toBeLessThan(1_500);
-        await staying.group.execute({ put: 'x', value: 1 });
-      }),
-    ));
+  it(
+    'does not wait long for a learner that cannot catch up because its disk is blocked',
+    { tags: 'slow' },
+    () =>
+      eachSeed({ count: 2, long: 100 }, (seed) =>
+        inWorld({ seed }, async (world) => {
+          const take = await startGroup(world);
+          const [leaving, staying] = [take(role), take('voter')];
+          take('learner').disk.stall(60_000);
+          for (let value = 0; value < 300; value++) await staying.group.execute({ put: 'x', value });
+          const sinceMs = world.now;
+          await leaving.close();
+          expect(world.now - sinceMs).toBeLessThan(1_500);
+          await staying.group.execute({ put: 'x', value: 1 });
+        }),
+      ),
+  );
 });
 
 it('a voter that closes does not wait long for a learner that is cut off from the leader', () =>

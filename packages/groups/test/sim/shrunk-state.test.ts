@@ -33,7 +33,7 @@ async function startLarge(world: World) {
   return { group, log: logs[0] as LogStorage, put, keep, joinSecond: () => join(second) };
 }
 
-it('an idle group replaces its log once after most of a large state was deleted', () =>
+it('an idle group replaces its log once after most of a large state was deleted', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { group, log, keep, joinSecond } = await startLarge(world);
     await keep(1);
@@ -47,7 +47,8 @@ it('an idle group replaces its log once after most of a large state was deleted'
     ]);
     await world.sleep(60_000);
     expect(group.stats.snapshotsTaken).toBe(2);
-  }));
+  }),
+);
 
 it('a group takes no early snapshot if a deleted state is refilled within seconds', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {

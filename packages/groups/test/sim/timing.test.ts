@@ -39,6 +39,7 @@ it('an idle group rests and replaces a failed leader although its members send h
 
 it.each([150, 300])(
   'candidates wait for their votes at %i ms of latency, so that few elections replace a killed leader',
+  { tags: 'slow' },
   async (latencyMs) => {
     const seeds = 10;
     let elections = 0;

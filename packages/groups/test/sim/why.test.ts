@@ -184,21 +184,25 @@ describe('why() of a group', () => {
       await reasonOf(world, late, 'ok');
     }));
 
-  it('reports a follower whose connection is slower than the writes, until it has caught up', () =>
-    inWorld({ seed: 4 }, async (world) => {
-      const [leader, slow, other] = (await formed(world, 3)) as [Node, Node, Node];
-      const limit = world.faults.slow(slow.host, leader.host, { bytesPerSecond: 100_000 });
-      const codes: string[] = [];
-      for (let value = 0; value < 400; value++) {
-        await leader.group.executeMany(Array(20).fill({ put: 'k'.repeat(1_000), value }));
-        await world.sleep(100);
-        if (codes.at(-1) !== slow.group.why().code) codes.push(slow.group.why().code);
-        expect(other.group.why().code).toBe('ok');
-      }
-      expect(codes).toEqual(['ok', 'catchingUp']);
-      limit.heal();
-      await reasonOf(world, slow, 'ok');
-    }));
+  it(
+    'reports a follower whose connection is slower than the writes, until it has caught up',
+    { tags: 'slow' },
+    () =>
+      inWorld({ seed: 4 }, async (world) => {
+        const [leader, slow, other] = (await formed(world, 3)) as [Node, Node, Node];
+        const limit = world.faults.slow(slow.host, leader.host, { bytesPerSecond: 100_000 });
+        const codes: string[] = [];
+        for (let value = 0; value < 400; value++) {
+          await leader.group.executeMany(Array(20).fill({ put: 'k'.repeat(1_000), value }));
+          await world.sleep(100);
+          if (codes.at(-1) !== slow.group.why().code) codes.push(slow.group.why().code);
+          expect(other.group.why().code).toBe('ok');
+        }
+        expect(codes).toEqual(['ok', 'catchingUp']);
+        limit.heal();
+        await reasonOf(world, slow, 'ok');
+      }),
+  );
 
   it('reports that the group is not founded, since the start of the search', () =>
     inWorld({ seed: 5 }, async (world) => {

@@ -86,7 +86,9 @@ describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE
     expect(await second.evaluate(() => page.nextOrders(2))).toEqual(['c', 'd']);
   });
 
-  it('exchanges data directly with another tab, and through a relay if WebRTC fails', async () => {
+  it('exchanges data directly with another tab, and through a relay if WebRTC fails', {
+    tags: 'slow',
+  }, async () => {
     // On a busy machine, connections are silent for some time, and tabs need long to connect directly.
     const options = { preset: 'wan', transport: { dialTimeoutMs: DEADLINE_MS } } as const;
     await using pages = await hostPages(scripts, '');
@@ -140,7 +142,9 @@ describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE
     await notes.set('welcome', 'Bonjour');
   });
 
-  it('founds a group if it may vote, although it cannot dial the smallest address of the arbiter', async () => {
+  it('founds a group if it may vote, although it cannot dial the smallest address of the arbiter', {
+    tags: 'slow',
+  }, async () => {
     await using pages = await hostPages(scripts, '');
     await using arbiter = await startWithTcpFirst();
     const tab = await pages.open('member');
@@ -150,7 +154,9 @@ describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE
     expect(await tab.evaluate(() => page.foundMap())).toBe(1);
   });
 
-  it('continues stored streams and group logs when it is loaded again, and refuses them in a second tab', async () => {
+  it('continues stored streams and group logs when it is loaded again, and refuses them in a second tab', {
+    tags: 'slow',
+  }, async () => {
     await using pages = await hostPages(
       scripts,
       formatInvite({ name: 'offline', addresses: [], secrets: 'a1'.repeat(32) }),

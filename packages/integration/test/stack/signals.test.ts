@@ -48,7 +48,7 @@ it('a program ends with an error if a timeout has closed its node through await 
   expect([await program.ended, program.stderr]).toEqual([1, expect.stringContaining('ERR_ABORTED')]);
 });
 
-it('a worker thread refuses handleSignals, because it receives no signals', async () => {
+it('a worker thread refuses handleSignals, because it receives no signals', { tags: 'slow' }, async () => {
   const create = "({ Network }) => Network.create('signals', { handleSignals: true })";
   const worker = new Worker(`import('${import.meta.resolve('mosaik')}').then(${create})`, { eval: true });
   const [error] = await once(worker, 'error');

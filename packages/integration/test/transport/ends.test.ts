@@ -45,7 +45,9 @@ describe('a peer in another process', () => {
     expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
   });
 
-  it('that is suspended counts as silent when a link is opened on an unused connection', async () => {
+  it('that is suspended counts as silent when a link is opened on an unused connection', {
+    tags: 'slow',
+  }, async () => {
     await using stage = await setUp();
     const { here, there, link } = stage;
     link.setIdle(true);

@@ -108,29 +108,34 @@ it('sendMany does not wait for a congestion that its own data causes', () =>
     expect([await send(), await send()]).toEqual([undefined, 'waiting']);
   }));
 
-it('a congested sender continues although other senders keep the queue from becoming empty', () =>
-  inWorld(slow, async (world) => {
-    const { producing, consumers, producer, send } = await waitingSend(world);
-    for (const consumer of consumers) readAll(consumer);
-    const feed = (): void => {
-      if (send.isResolved) return;
-      // Faster than the connection, as long as there is room.
-      if ((producer.consumers[0]?.stats.lagBytes ?? 0) < 0.5 * MB)
-        void producer.send({ n: 0, weight: new Uint8Array(60_000) });
-      producing.host.runtime.setTimer(20, feed);
-    };
-    feed();
-    await world.until(() => send.isResolved, { withinMs: 90_000 });
-  }));
+it(
+  'a congested sender continues although other senders keep the queue from becoming empty',
+  { tags: 'slow' },
+  () =>
+    inWorld(slow, async (world) => {
+      const { producing, consumers, producer, send } = await waitingSend(world);
+      for (const consumer of consumers) readAll(consumer);
+      const feed = (): void => {
+        if (send.isResolved) return;
+        // Faster than the connection, as long as there is room.
+        if ((producer.consumers[0]?.stats.lagBytes ?? 0) < 0.5 * MB)
+          void producer.send({ n: 0, weight: new Uint8Array(60_000) });
+        producing.host.runtime.setTimer(20, feed);
+      };
+      feed();
+      await world.until(() => send.isResolved, { withinMs: 90_000 });
+    }),
+);
 
-it('an abort ends the wait of a congested sender, whose datum was accepted', () =>
+it('an abort ends the wait of a congested sender, whose datum was accepted', { tags: 'slow' }, () =>
   inWorld(slow, async (world) => {
     const controller = new AbortController();
     const { send } = await waitingSend(world, controller.signal);
     controller.abort();
     await world.sleep(0);
     expect(send.isResolved).toBe(true);
-  }));
+  }),
+);
 
 it('a congested sender continues for a new consumer', () =>
   inWorld(slow, async (world) => {

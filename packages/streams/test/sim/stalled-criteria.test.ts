@@ -6,6 +6,7 @@ const Letters = stream<{ to: string; n: number }>('letters');
 
 it.each([2, 10, 100])(
   'a consumer whose criteria match one of %i datums is not held up by one that has stalled',
+  { tags: 'slow' },
   async (every) => {
     await inWorld({ seed: 1 }, async (world) => {
       const { source, stalled, reader } = await startNodes(world, 'source', 'stalled', 'reader');

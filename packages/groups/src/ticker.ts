@@ -5,9 +5,9 @@ const PAUSES_MS = 1_000;
 /** Pauses of at least this duration end early, at multiples of a longer step, in ms. A node with 50 idle groups would otherwise wake every second. */
 const LONG_PAUSE_MS = 30_000;
 /** Maximum time by which a long pause ends early, in units of {@link PAUSES_MS}. */
-const LONG_STEPS_MAX = 10;
+const EARLY_STEPS_MAX = 10;
 /** Long pauses end early by at most this number of {@link PAUSES_MS}, divided by the number of groups. About a hundred groups then wake together. */
-const GROUP_STEPS_MAX = 5_000;
+const EARLY_STEPS_OF_ALL_GROUPS = 5_000;
 
 /** A group of this node that receives ticks. */
 export interface Ticked {
@@ -58,9 +58,9 @@ export class Ticker {
 
   #endOfPause(durationMs: number): number {
     const endMs = this.#scope.runtime.now() + durationMs;
-    const steps = Math.floor(GROUP_STEPS_MAX / (this.#ticking.size + this.#paused.size));
+    const steps = Math.floor(EARLY_STEPS_OF_ALL_GROUPS / (this.#ticking.size + this.#paused.size));
     if (durationMs < LONG_PAUSE_MS || steps <= 1) return Math.ceil(endMs / PAUSES_MS) * PAUSES_MS;
-    const stepMs = Math.min(steps, LONG_STEPS_MAX) * PAUSES_MS;
+    const stepMs = Math.min(steps, EARLY_STEPS_MAX) * PAUSES_MS;
     return Math.floor(endMs / stepMs) * stepMs;
   }
 

@@ -18,8 +18,8 @@ const FLOAT64 = 0xfb;
 const LIST = 0x80;
 const LIST_LENGTH_MAX = 23;
 
-/** Length of a common prefix from which the platform decodes and compares strings faster than a loop. */
-const SHARED_MAX = 512;
+/** Maximum length of a common prefix that is compared in a loop. Strings with a longer one are decoded. */
+const PREFIX_LENGTH_MAX = 512;
 
 /** Two views of the same memory. */
 interface KeyMemory {
@@ -50,7 +50,7 @@ function compareScalar(memory: KeyMemory, start: number, key: SortKey): number |
   const first = start + headBytes(head);
   if (head >= TEXT)
     return typeof key === 'string' ? compareText(memory.bytes, first, first + argument, key) : undefined;
-  return key instanceof Uint8Array ? compareBytes(memory.bytes, first, argument, key) : undefined;
+  return key instanceof Uint8Array ? compareBytesAt(memory.bytes, first, argument, key) : undefined;
 }
 
 function headBytes(head: number): number {
@@ -72,7 +72,7 @@ function scalarBytesAt(memory: KeyMemory, start: number): number {
   return headBytes(head) + (head >= BYTES && head < LIST ? argumentAt(memory, start, head) : 0);
 }
 
-function compareBytes(bytes: Uint8Array, start: number, length: number, key: Uint8Array): number {
+function compareBytesAt(bytes: Uint8Array, start: number, length: number, key: Uint8Array): number {
   const shared = Math.min(length, key.length);
   for (let index = 0; index < shared; index++) {
     const order = (bytes[start + index] as number) - (key[index] as number);
@@ -93,7 +93,7 @@ export function asciiLengthAt(bytes: Uint8Array, start: number): number | undefi
 
 /** Compares UTF-8 with a string by their UTF-16 code units. Undefined if that reaches a character with two of them, or takes too long. */
 function compareText(bytes: Uint8Array, start: number, end: number, key: string): number | undefined {
-  const length = Math.min(key.length, SHARED_MAX);
+  const length = Math.min(key.length, PREFIX_LENGTH_MAX);
   let at = start;
   let index = 0;
   for (; at < end && index < length; index++) {
@@ -107,5 +107,5 @@ function compareText(bytes: Uint8Array, start: number, end: number, key: string)
     const order = unit - key.charCodeAt(index);
     if (order !== 0) return order;
   }
-  return index === SHARED_MAX ? undefined : end - at - (key.length - index);
+  return index === PREFIX_LENGTH_MAX ? undefined : end - at - (key.length - index);
 }

@@ -8,6 +8,7 @@ const DIGIT_MAX = 2 ** 52;
 /** Distance between elements that are added at an end. */
 const STEP = 2 ** 20;
 
+/** Number of digits in base 36 that fit in 31 bits. */
 const LOW_DIGITS = 5;
 const LOW_PART = 36 ** LOW_DIGITS;
 

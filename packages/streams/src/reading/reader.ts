@@ -35,7 +35,7 @@ interface ReadableQueue<Place, Gap, Mark> {
   take(): BlockCursor | Gap | Mark | undefined;
   /** Origin and position of the datum that was taken last. */
   readonly place: Place;
-  /** Adds that place to the datum. Spreading it would take a fourth of the time of a record. */
+  /** Returns the record of the datum that was taken last. Spreading `place` would take a fourth of the time of a record. */
   recordOf<Out>(datum: Out): DatumOf<Out, Place>;
   /** The gap in place of that datum if it cannot be decoded. */
   readonly gapHere: Gap;

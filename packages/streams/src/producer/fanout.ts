@@ -12,7 +12,7 @@ import {
 } from '@mosaik/primitives';
 import { StreamCode } from '../codes.ts';
 import { CriteriaIndex } from '../criteria/criteria-index.ts';
-import type { Block, BlockDatum } from '../wire/block.ts';
+import type { Block } from '../wire/block.ts';
 import { BlockWriter } from '../wire/block-writer.ts';
 import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
@@ -24,7 +24,7 @@ import { OpenBlock } from './open-block.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
 import type { SendBudget } from './send-budget.ts';
 import { Backpressure } from './subscribers/backpressure.ts';
-import { DeliveryTracker } from './subscribers/delivery-tracker.ts';
+import { DeliveryTracker, type OnUndelivered } from './subscribers/delivery-tracker.ts';
 import { Matches } from './subscribers/matches.ts';
 import { hasOthers } from './subscribers/peer-accounts.ts';
 import { Receivers } from './subscribers/receivers.ts';
@@ -39,7 +39,7 @@ interface FanoutOptions {
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
   readonly copiedBytes: number;
   /** Receives data that was handed to no connection. */
-  readonly onUndelivered: ((datum: BlockDatum) => void) | undefined;
+  readonly onUndelivered: OnUndelivered | undefined;
   /** Persists each block before it is sent. The sequence continues where the journal ends. */
   readonly journal: Journal | undefined;
   /** Called when `isHeld` has changed. */

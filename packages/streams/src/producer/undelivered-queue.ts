@@ -1,5 +1,5 @@
 import { type Scope, yieldNow } from '@mosaik/primitives';
-import { datumDecoder, type StreamDefinition } from '../definition.ts';
+import { type DatumDecoder, datumDecoder, type StreamDefinition } from '../definition.ts';
 import type { ProducerMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { BlockDatum } from '../wire/block.ts';
@@ -23,21 +23,23 @@ export class UndeliveredQueue<In> {
   /** Pending while data waits for the callback. */
   reporting: Promise<void> | undefined;
   readonly #options: UndeliveredQueueOptions<In>;
-  readonly #waiting: BlockDatum[] = [];
+  readonly #decode: DatumDecoder<In>;
+  readonly #waiting: Iterable<BlockDatum>[] = [];
 
   constructor(options: UndeliveredQueueOptions<In>) {
     this.#options = options;
+    this.#decode = datumDecoder<In>({ codec: options.definition.codec, schema: undefined });
   }
 
-  readonly add = ({ bytes, start, end, definitions, trace, records }: BlockDatum): void => {
-    this.#waiting.push({ bytes, start, end, definitions, trace, records });
+  readonly add = (data: Iterable<BlockDatum>): void => {
+    this.#waiting.push(data);
     this.reporting ??= this.#reportAll();
   };
 
   async #reportAll(): Promise<void> {
     await Promise.resolve();
     while (this.#waiting.length > 0) {
-      for (const datum of this.#waiting.splice(0)) this.#report(datum);
+      for (const data of this.#waiting.splice(0)) for (const datum of data) this.#report(datum);
       // The callback has sent data that is undelivered again. This may repeat until a consumer connects.
       if (this.#waiting.length > 0) await yieldNow(this.#options.scope.runtime);
     }
@@ -45,13 +47,14 @@ export class UndeliveredQueue<In> {
   }
 
   #report(datum: BlockDatum): void {
-    const { definition, scope, metrics, onUndelivered } = this.#options;
+    const { scope, metrics, onUndelivered } = this.#options;
     this.count++;
     metrics.undelivered();
     // The callback may change its datum, and a journal may still have the block.
     const bytes = datum.bytes.slice(datum.start, datum.end);
-    const decode = datumDecoder<In>({ codec: definition.codec, schema: undefined });
-    const call = (): void => onUndelivered(decode({ ...datum, bytes, start: 0, end: bytes.length }));
+    const { definitions, trace, records } = datum;
+    const call = (): void =>
+      onUndelivered(this.#decode({ bytes, start: 0, end: bytes.length, definitions, trace, records }));
     safeCall(scope, 'onUndelivered', { call, otherwise: undefined });
   }
 }

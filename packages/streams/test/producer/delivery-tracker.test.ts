@@ -18,7 +18,9 @@ function partOf(from: number, sequences: readonly number[], next: number): Block
 function kept(): { readonly ledger: DeliveryTracker; readonly undelivered: number[] } {
   const undelivered: number[] = [];
   return {
-    ledger: new DeliveryTracker(({ bytes, start }) => undelivered.push(bytes[start] as number)),
+    ledger: new DeliveryTracker((data) => {
+      for (const { bytes, start } of data) undelivered.push(bytes[start] as number);
+    }),
     undelivered,
   };
 }

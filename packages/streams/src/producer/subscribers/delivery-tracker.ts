@@ -2,6 +2,9 @@ import type { Block, BlockDatum } from '../../wire/block.ts';
 import { BlockCursor } from '../../wire/block-reader.ts';
 import type { Sequence } from '../../wire/messages.ts';
 
+/** Receives the undelivered data of a block. The iterator yields one cursor, which each step moves on. */
+export type OnUndelivered = (data: Iterable<BlockDatum>) => void;
+
 /** A block whose data may still be delivered. */
 interface TrackedBlock {
   readonly block: Block;
@@ -16,10 +19,10 @@ interface TrackedBlock {
  * only created if `onUndelivered` is set.
  */
 export class DeliveryTracker {
-  readonly #onUndelivered: (datum: BlockDatum) => void;
+  readonly #onUndelivered: OnUndelivered;
   readonly #pages: TrackedBlock[] = [];
 
-  constructor(onUndelivered: (datum: BlockDatum) => void) {
+  constructor(onUndelivered: OnUndelivered) {
     this.#onUndelivered = onUndelivered;
   }
 
@@ -31,8 +34,9 @@ export class DeliveryTracker {
 
   /** Marks data as delivered. `sent` is a block, or the matching part of blocks, that was handed to a connection. */
   delivered(sent: Block): void {
-    const cursor = new BlockCursor(sent);
     let at = this.#indexOf(sent.first);
+    if (this.#pages[at]?.block === sent) return void this.#pages[at]?.isDelivered.fill(1);
+    const cursor = new BlockCursor(sent);
     while (!cursor.isDone) {
       cursor.advance();
       while (this.#isBefore(at, cursor.sequence)) at++;
@@ -52,7 +56,10 @@ export class DeliveryTracker {
   }
 
   #settleFirst(): void {
-    while (this.#pages[0]?.holders === 0) this.#settle(this.#pages.shift() as TrackedBlock);
+    while (this.#pages[0]?.holders === 0) {
+      const page = this.#pages.shift() as TrackedBlock;
+      if (page.isDelivered.includes(0)) this.#onUndelivered(undeliveredOf(page));
+    }
   }
 
   /** Index of the page that contains `sequence`, or of the next page. Pages are in ascending order. */
@@ -71,12 +78,12 @@ export class DeliveryTracker {
     const page = this.#pages[at];
     return page !== undefined && page.block.next <= sequence;
   }
+}
 
-  #settle({ block, isDelivered }: TrackedBlock): void {
-    const cursor = new BlockCursor(block);
-    for (let index = 0; index < block.count; index++) {
-      cursor.advance();
-      if (isDelivered[index] === 0) this.#onUndelivered(cursor);
-    }
+function* undeliveredOf({ block, isDelivered }: TrackedBlock): Generator<BlockDatum, void, void> {
+  const cursor = new BlockCursor(block);
+  for (let index = 0; index < block.count; index++) {
+    cursor.advance();
+    if (isDelivered[index] === 0) yield cursor;
   }
 }

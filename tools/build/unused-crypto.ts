@@ -15,6 +15,12 @@ export const UNUSED_CRYPTO: readonly UnusedCode[] = [
     reason: 'mosaik passes its own Ed25519 key',
   },
   {
+    module: '@libp2p/crypto/dist/src/keys/keys.js',
+    pattern: /, function\* \(reader.*?^ {12}\}|^\(function \(PrivateKey\).*?^\}\)\(PrivateKey.*?;/gms,
+    onlyInBrowsers: true,
+    reason: 'libp2p decodes whole messages, and mosaik has its own format for secret keys',
+  },
+  {
     module: '@libp2p/peer-id/dist/src/index.js',
     pattern: /^( +)else if \(publicKey\.type.*?^\1\}|const url = .*?URL\(url\)\);/gms,
     onlyInBrowsers: true,
@@ -34,20 +40,28 @@ export const UNUSED_CRYPTO: readonly UnusedCode[] = [
   },
   {
     module: '@noble/curves/abstract/modular.js',
-    names: ['FpSqrt', 'tonelliShanks'],
+    names: ['FpSqrt', 'tonelliShanks', 'fromBytes', 'invertBatch', 'cmov'],
     onlyInBrowsers: true,
-    reason: 'Ed25519 has its own function for square roots',
+    reason: 'Ed25519 has its own functions for square roots and for decoding',
   },
   {
     module: '@noble/curves/abstract/edwards.js',
-    pattern: /^ {8}assertValidity\(\) \{.*?^ {8}\}/gms,
+    pattern:
+      /^ {8}(assertValidity|isTorsionFree|toHex|toString)\(.*?^ {8}\}|(?<=^ {4}const utils = \{).*?(?=^ {4}\};)/gms,
     onlyInBrowsers: true,
-    reason: 'Ed25519 validates points while it decodes them, and never calls this method',
+    reason: 'signing and verifying call none of these methods. Points are validated while they are decoded',
+  },
+  {
+    module: '@noble/curves/ed25519.js',
+    names: ['toMontgomery', 'toMontgomerySecret'],
+    onlyInBrowsers: true,
+    reason: 'Noise has its own keys, so mosaik converts none',
   },
   {
     module: '@scure/base/index.js',
-    pattern: /^ {8}(encodeFromBytes|decodeToBytes|decodeUnsafe|fromWordsUnsafe),$/gm,
+    pattern:
+      /^ {8}(encodeFromBytes|decodeToBytes|decodeUnsafe|fromWordsUnsafe),$|^ {4}(const \w+ = unsafeWrapper.*?;|if \(aliases .*?^ {4}\})/gms,
     onlyInBrowsers: true,
-    reason: 'invitations use the other functions of Bech32',
+    reason: 'invitations use the other functions of Bech32, whose alphabet has no aliases',
   },
 ];

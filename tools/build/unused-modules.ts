@@ -278,15 +278,17 @@ export const UNUSED: readonly UnusedCode[] = [
   {
     module: 'protons-runtime/dist/src/utils/writer.js',
     names: UNUSED_NUMBERS,
+    // These variants of two methods are for Node.
+    pattern: /^if \(globalThis\.Buffer.*?^\}/gms,
     onlyInBrowsers: true,
     reason: NO_NUMBERS,
   },
-  ...['@libp2p/noise/dist/src/proto/payload.js', '@libp2p/crypto/dist/src/keys/keys.js'].map((module) => ({
-    module,
+  {
+    module: '@libp2p/noise/dist/src/proto/payload.js',
     pattern: /, function\* \(reader.*?^ {12}\}/gms,
     onlyInBrowsers: true,
     reason: 'libp2p decodes whole messages, and never streams their fields',
-  })),
+  },
   {
     module: '@libp2p/utils/dist/src/private-ip.js',
     isWholeModule: true,

@@ -1,3 +1,4 @@
+import { createPublicKey, verify } from 'node:crypto';
 import { getEventListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -7,6 +8,7 @@ import { removeUnused, withoutUnusedCode } from '../unused-code.ts';
 
 const TRANSPORT = fileURLToPath(new URL('../../../packages/transport/package.json', import.meta.url));
 const KEYS = createRequire(TRANSPORT).resolve('@libp2p/crypto/keys');
+const CURVES = createRequire(KEYS).resolve('@noble/curves/ed25519.js');
 
 /** Bundles a program that uses libp2p's keys. */
 async function bundle(program: string): Promise<string> {
@@ -42,6 +44,22 @@ it('removes the code for RSA keys and random keys, which fail with the reason, w
   await expect(keys.generateKeyPair('RSA')).rejects.toThrow('mosaik passes its own Ed25519 key');
   const { publicKey } = await keys.generateKeyPairFromSeed('Ed25519', new Uint8Array(32));
   expect(keys.publicKeyFromRaw(publicKey.raw).type).toBe('Ed25519');
+});
+
+it('the curves of a browser tab sign, verify and agree on keys without their unused methods', async () => {
+  const code = await bundle(`import { ed25519, x25519 } from ${JSON.stringify(CURVES)};
+    const [secret, other] = [1, 2].map((byte) => new Uint8Array(32).fill(byte));
+    export const key = ed25519.getPublicKey(secret);
+    export const signature = ed25519.sign(Uint8Array.of(7), secret);
+    export const verdicts = [7, 8].map((byte) => ed25519.verify(signature, Uint8Array.of(byte), key));
+    export const shared = [[secret, other], [other, secret]].map(([a, b]) => x25519.getSharedSecret(a, x25519.getPublicKey(b)));`);
+  const { key, signature, verdicts, shared } = (await import(
+    `data:text/javascript,${encodeURIComponent(code)}`
+  )) as { key: Uint8Array; signature: Uint8Array; verdicts: boolean[]; shared: Uint8Array[] };
+  const jwk = { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(key).toString('base64url') };
+  expect(verify(null, Uint8Array.of(7), createPublicKey({ key: jwk, format: 'jwk' }), signature)).toBe(true);
+  expect(verdicts).toEqual([true, false]);
+  expect(shared[0]).toEqual(shared[1]);
 });
 
 it('fails when a library no longer contains a function to remove', () => {

@@ -5,53 +5,59 @@ import { type Interval, Intervals, type Ordered } from './intervals.ts';
 const RANGE_VALUES_MAX = 8;
 const UNBOUNDED: Interval = { low: undefined, high: undefined };
 
-/** Finds the items whose keys a datum may fulfil. All keys are for the same field, and have the same {@link lookupName}. */
-export interface Lookup<Item, Key extends IndexKey = IndexKey> {
-  /** Returns the number of items that compete with a key for the same data. */
-  count(key: Key): number;
-  add(key: Key, item: Item): void;
-  remove(key: Key, item: Item): void;
+/** The items with one value or range. */
+interface Sized {
+  readonly size: number;
+}
+
+/** Finds the branches whose keys a datum may fulfil. All keys are for the same field, and have the same {@link lookupName}. */
+export interface Lookup<Branch, Key extends IndexKey = IndexKey> {
+  /** Returns the number of items whose ranges overlap that of a key. */
+  countOverlapping?(key: Key): number;
+  /** Returns a branch for each value of a key, or for its range. Creates those that are missing. */
+  branchesOf(key: Key): Branch[];
+  /** Removes the branches of a key that have no items. */
+  removeEmpty(key: Key): void;
   /** Records a value that the current datum has in the field. Returns true if further values make no difference. */
   visit(value: unknown): boolean;
-  /** Reports the items for the recorded values, and forgets the values. An item may occur several times. */
-  take(onFound: (item: Item) => void): void;
+  /** Reports the branches for the recorded values, and forgets the values. */
+  take(onFound: (branch: Branch) => void): void;
 }
 
 export function lookupName(key: IndexKey): string {
   return `${'values' in key ? 'value' : key.type} ${key.field}`;
 }
 
-export function createLookup<Item>(key: IndexKey): Lookup<Item> {
-  return 'values' in key ? new ValueLookup() : new RangeLookup(key.type);
+export function createLookup<Branch extends Sized>(key: IndexKey, create: () => Branch): Lookup<Branch> {
+  return 'values' in key ? new ValueLookup(create) : new RangeLookup(key.type, create);
 }
 
-/** The items for one value. */
-interface ValueEntry<Item> {
-  readonly items: readonly Item[];
+interface ValueEntry<Branch> {
+  readonly branch: Branch;
   /** Whether the current datum has the value. A list may repeat it thousands of times. */
   isVisited: boolean;
 }
 
-class ValueLookup<Item> implements Lookup<Item, Equality> {
-  readonly #byValue = new Map<unknown, ValueEntry<Item>>();
+class ValueLookup<Branch extends Sized> implements Lookup<Branch, Equality> {
+  readonly #create: () => Branch;
+  readonly #byValue = new Map<unknown, ValueEntry<Branch>>();
   /** The entries for the recorded values. */
-  readonly #visited: ValueEntry<Item>[] = [];
+  readonly #visited: ValueEntry<Branch>[] = [];
 
-  count({ values }: Equality): number {
-    return values.values().reduce((sum: number, value) => sum + this.#itemsOf(value).length, 0);
+  constructor(create: () => Branch) {
+    this.#create = create;
   }
 
-  add({ values }: Equality, item: Item): void {
-    for (const value of values)
-      this.#byValue.set(value, { items: [...this.#itemsOf(value), item], isVisited: false });
+  branchesOf({ values }: Equality): Branch[] {
+    return Array.from(values, (value) => {
+      const entry = this.#byValue.get(value) ?? { branch: this.#create(), isVisited: false };
+      this.#byValue.set(value, entry);
+      return entry.branch;
+    });
   }
 
-  remove({ values }: Equality, item: Item): void {
-    for (const value of values) {
-      const items = this.#itemsOf(value).filter((other) => other !== item);
-      if (items.length > 0) this.#byValue.set(value, { items, isVisited: false });
-      else this.#byValue.delete(value);
-    }
+  removeEmpty({ values }: Equality): void {
+    for (const value of values) if (this.#byValue.get(value)?.branch.size === 0) this.#byValue.delete(value);
   }
 
   visit(value: unknown): boolean {
@@ -61,42 +67,45 @@ class ValueLookup<Item> implements Lookup<Item, Equality> {
     return this.#visited.push(entry) === this.#byValue.size;
   }
 
-  take(onFound: (item: Item) => void): void {
+  take(onFound: (branch: Branch) => void): void {
     for (let entry = this.#visited.pop(); entry !== undefined; entry = this.#visited.pop()) {
       entry.isVisited = false;
-      for (const item of entry.items) onFound(item);
+      onFound(entry.branch);
     }
-  }
-
-  #itemsOf(value: unknown): readonly Item[] {
-    return this.#byValue.get(value)?.items ?? [];
   }
 }
 
 /** Different items of a list may fulfil the two ends of a range. The lookup therefore uses the interval that contains all values of a datum. */
-class RangeLookup<Item> implements Lookup<Item, Range> {
+class RangeLookup<Branch extends Sized> implements Lookup<Branch, Range> {
   readonly #type: Range['type'];
-  readonly #intervals = new Intervals<Item>();
+  readonly #create: () => Branch;
+  readonly #intervals = new Intervals<Branch>();
   #low: Ordered | undefined;
   #high: Ordered | undefined;
   #values = 0;
 
-  constructor(type: Range['type']) {
+  constructor(type: Range['type'], create: () => Branch) {
     this.#type = type;
+    this.#create = create;
   }
 
-  count({ low, high }: Range): number {
+  countOverlapping({ low, high }: Range): number {
     let count = 0;
-    this.#intervals.find({ low, high }, () => count++);
+    this.#intervals.find({ low, high }, ({ size }) => {
+      count += size;
+    });
     return count;
   }
 
-  add(range: Range, item: Item): void {
-    this.#intervals.add(range, item);
+  branchesOf(range: Range): Branch[] {
+    const known = this.#intervals.get(range);
+    const branch = known ?? this.#create();
+    if (known === undefined) this.#intervals.add(range, branch);
+    return [branch];
   }
 
-  remove(_: Range, item: Item): void {
-    this.#intervals.remove(item);
+  removeEmpty(range: Range): void {
+    if (this.#intervals.get(range)?.size === 0) this.#intervals.remove(range);
   }
 
   visit(value: unknown): boolean {
@@ -108,7 +117,7 @@ class RangeLookup<Item> implements Lookup<Item, Range> {
     return false;
   }
 
-  take(onFound: (item: Item) => void): void {
+  take(onFound: (branch: Branch) => void): void {
     const isIncomplete = this.#values > RANGE_VALUES_MAX;
     this.#values = 0;
     if (this.#low === undefined && !isIncomplete) return;

@@ -217,10 +217,10 @@ export class Fanout {
         this.#matches.add(sequence, channels);
         this.#limit.addMatch(channels);
       },
-      onSpent: (channels, ms, excessMs) => {
+      onSpent: (ms) => {
         this.#limit.criteriaMs += ms;
-        if (excessMs > 0) this.#charge(channels, excessMs);
       },
+      onExcess: (channels, ms) => this.#charge(channels, ms),
     });
     return this.#criteria;
   }

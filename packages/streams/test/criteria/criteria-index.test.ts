@@ -17,7 +17,8 @@ function createIndex() {
   const index = new CriteriaIndex<number>({
     runtime: { now: () => clock.nowMs },
     onMatch: (_, subscribers) => matched.push(...subscribers),
-    onSpent: (subscribers, _, ms) => {
+    onSpent: () => {},
+    onExcess: (subscribers, ms) => {
       for (const each of subscribers) excessMs.set(each, (excessMs.get(each) ?? 0) + ms);
     },
   });
@@ -106,6 +107,109 @@ describe('an index of criteria', () => {
     expect(reads).toBeLessThan(5);
   });
 
+  it('finds the matching ones among many criteria that share values and ranges, and reads no field after they have left', async () => {
+    const number = fc.nat(2);
+    const condition = fc.oneof(
+      number,
+      fc.record({ $in: fc.array(fc.nat(12), { maxLength: 12 }) }),
+      fc.record({ $gte: number, $lte: number }, { requiredKeys: ['$lte'] }),
+      fc.record({ $ne: number }),
+    );
+    const fields = fc.record({ a: condition, b: condition, c: condition }, { requiredKeys: [] });
+    const query = fc.oneof(
+      fields,
+      fc
+        .tuple(fields, fc.array(fields, { minLength: 1, maxLength: 3 }))
+        .map(([all, $or]) => ({ ...all, $or })),
+    );
+    const value = fc.oneof(number, fc.array(number, { maxLength: 3 }));
+    const datums = fc.array(fc.record({ a: value, b: value, c: value }), { minLength: 5 });
+    const property = fc.property(fc.array(query, { minLength: 40, maxLength: 80 }), datums, (all, sent) => {
+      const { index, select } = createIndex();
+      const present = new Map(all.map((one, each) => [each, selectorOf(STREAM, structuredClone(one))]));
+      for (const [each, selector] of present) index.add(each, selector);
+      for (const [gone, selector] of [...present].sort(([a], [b]) => (a % 7) - (b % 7))) {
+        const datum = sent[gone % sent.length];
+        const wanted = [...present].flatMap(([each, { isWanted }]) => (isWanted(datum) ? each : []));
+        expect(select(datum)).toEqual(wanted);
+        index.remove(gone, selector);
+        present.delete(gone);
+      }
+      const read: PropertyKey[] = [];
+      select(new Proxy({}, { get: (_, field) => read.push(field) }));
+      expect(read).toEqual([]);
+    });
+    await fc.assert(property, { numRuns: 50 });
+  });
+
+  it.each<[string, (each: number) => object, object]>([
+    ['a symbol', (each) => ({ symbol: 'BTC', price: { $gte: each } }), { symbol: 'BTC', price: 0 }],
+    [
+      'one of two symbols',
+      (each) => ({
+        kind: 'trade',
+        symbol: each % 2 === 0 ? 'BTC' : 'ETH',
+        price: { $gte: each % 2 ? -each : each },
+      }),
+      { kind: 'trade', symbol: 'BTC', price: 0 },
+    ],
+    [
+      'a kind and a recipient',
+      (each) => ({ kind: 'note', to: { $in: [each, 'all'] } }),
+      { kind: 'note', to: 0 },
+    ],
+    [
+      'a kind and an alternative',
+      (each) => ({ kind: 'note', $or: [{ to: each }, { to: 'all' }] }),
+      { kind: 'note', to: 0 },
+    ],
+    [
+      'five values',
+      (each) => ({ a: 1, b: 1, c: 1, d: 1, e: 1, price: { $gte: each } }),
+      { a: 1, b: 1, c: 1, d: 1, e: 1, price: 0 },
+    ],
+    [
+      'the ranges of a grid',
+      (each) => ({
+        x: { $gte: each % 32, $lt: (each % 32) + 1 },
+        y: { $gte: each >> 5, $lt: (each >> 5) + 1 },
+      }),
+      { x: 0.5, y: 0.5 },
+    ],
+  ])('evaluates few of 1,000 criteria that share %s', (_, criteriaOf, datum) => {
+    const { index, select } = createIndex();
+    let evaluated = 0;
+    for (let each = 0; each < 1_000; each++) {
+      const selector = selectorOf(STREAM, criteriaOf(each));
+      index.add(each, { ...selector, isWanted: (one) => ++evaluated > 0 && selector.isWanted(one) });
+    }
+    expect(select(datum)).toEqual([0]);
+    expect(evaluated).toBeLessThan(16);
+  });
+
+  it('creates no branch for each pair of values in two long lists', () => {
+    const { index, select } = createIndex();
+    const $in = Array.from({ length: 100 }, (_, value) => value);
+    for (let each = 0; each < 10; each++)
+      index.add(each, selectorOf(STREAM, { a: { $in }, b: { $in }, c: { $ne: each } }));
+    let reads = 0;
+    expect(select(Object.defineProperty({ a: $in, c: 0 }, 'b', { get: () => ++reads }))).toHaveLength(9);
+    // Only the criteria themselves read the second field.
+    expect(reads).toBe(10);
+  });
+
+  it('charges the time for reading a field of a branch only to the criteria that use it', () => {
+    const { index, clock, excessMs, select } = createIndex();
+    const datum = Object.defineProperty({ kind: 'note' }, 'to', { get: () => (clock.nowMs += 0.01) });
+    for (let each = 0; each < 6; each++)
+      index.add(
+        each,
+        selectorOf(STREAM, { kind: 'note', [each < 4 ? 'from' : 'to']: { $in: [-each, 'all'] } }),
+      );
+    for (let count = 0; count < 1_000; count++) select(datum);
+    expect([...excessMs.keys()]).toEqual([4, 5]);
+  });
+
   it('charges only slow criteria, even if ordinary ones take all the time of a producer', () => {
     const { index, clock, excessMs, select } = createIndex();
     const taking = (ms: number) => ({ get: () => (clock.nowMs += ms) });
@@ -114,7 +218,7 @@ describe('an index of criteria', () => {
     index.add(2, selectorOf(STREAM, { price: { $lt: 0 } }));
     index.add(3, selectorOf(STREAM, { symbol: 'A', long: { $lt: 0 } }));
     for (let count = 0; count < 10_000; count++) select(datum);
-    expect([excessMs.get(1), excessMs.get(2)]).toEqual([0, 0]);
+    expect([...excessMs.keys()]).toEqual([3]);
     expect(excessMs.get(3)).toBeGreaterThan(80);
   });
 
@@ -137,17 +241,18 @@ describe('an index of criteria', () => {
       const readings = new Proxy(Array<number>(1_000).fill(1), { get });
       index.add(1, selectorOf(STREAM, criteria));
       for (let count = 0; count < 100; count++) expect(select({ readings })).toEqual([1]);
-      expect(excessMs.get(1)).toBe(0);
+      expect(excessMs.size).toBe(0);
     },
   );
 
   it('finds the criteria for a value once, however often a list repeats the value', () => {
     const key = { field: 'side', values: new Set(['buy', 'sell']) };
-    const lookup = createLookup<string>(key);
-    lookup.add(key, 'criteria');
+    const lookup = createLookup(key, () => ({ size: 1 }));
+    const [buy] = lookup.branchesOf(key);
     for (let count = 0; count < 1_000; count++) lookup.visit('buy');
-    const found: string[] = [];
-    lookup.take((item) => found.push(item));
-    expect(found).toEqual(['criteria']);
+    const found: unknown[] = [];
+    lookup.take((branch) => found.push(branch));
+    expect(found).toHaveLength(1);
+    expect(found[0]).toBe(buy);
   });
 });

@@ -88,18 +88,32 @@ export class Jobs {
 
   /** Yields the current jobs in a state. Later changes do not affect the iteration. */
   *jobsIn(state: StoredJobState, { reverse, offset = 0 }: JobListing = {}): Generator<Job, undefined, void> {
-    // These jobs in pages precede the offset, even if all objects do.
-    const unread = Math.max(0, offset - this.#index.count(state));
-    const objects = this.#index.jobsIn(state, reverse);
-    const paged = this.#paged?.jobsIn(state, { reverse, offset: unread });
+    const skipped = offset === 0 ? 0 : this.#objectsBefore(state, offset, reverse);
+    const objects = this.#index.jobsIn(state, reverse).drop(skipped);
+    const paged = this.#paged?.jobsIn(state, { reverse, offset: offset - skipped });
     const next = reverse === true ? later : earlier;
     let [object, other] = [objects.next().value, paged?.next().value];
-    let position = unread;
     for (let job = next(object, other); job !== undefined; job = next(object, other)) {
-      if (position++ >= offset) yield job;
+      yield job;
       if (job === object) object = objects.next().value;
       else other = paged?.next().value;
     }
+  }
+
+  /** Returns how many of the first `offset` jobs in a state are objects. A binary search, because reading a job from a page takes microseconds. */
+  #objectsBefore(state: StoredJobState, offset: number, reverse: boolean | undefined): number {
+    const paged = this.#paged;
+    if (paged === undefined || paged.count(state) === 0) return offset;
+    const objects = this.#index.jobsIn(state, reverse).take(offset).toArray();
+    const next = reverse === true ? later : earlier;
+    let [low, high] = [0, objects.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const other = paged.jobsIn(state, { reverse, offset: offset - middle - 1 }).next().value;
+      if (next(objects[middle], other) === objects[middle]) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   /** Yields the current jobs whose {@link clockTimeOf} is after `nowMs`, in any order. Later changes do not affect the iteration. */

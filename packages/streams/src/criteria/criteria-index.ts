@@ -33,10 +33,12 @@ export class CriteriaIndex<Subscriber> {
   readonly #options: CriteriaIndexOptions<Subscriber>;
   readonly #groups = new Map<UniqueId, CriteriaGroup<Subscriber>>();
   readonly #values = new ValueCounts();
-  readonly #tree = new KeyTree<CriteriaGroup<Subscriber>>({
-    values: this.#values,
-    measure: (read, groups) => this.#measured(read, 1, () => subscribersOf(groups())),
+  readonly #tree = new KeyTree<CriteriaGroup<Subscriber>>(this.#values, (read, groups) => {
+    const measured = this.#measured(read, 1, () => this.#subscribersOf(groups));
+    return (datum) => measured.isWanted(datum);
   });
+  /** The subscribers of each field, since the last change. Long lists exceed the allowance with each datum. */
+  readonly #ofFields = new Map<object, ReadonlySet<Subscriber>>();
   /** The datum that `select` is handling. */
   #datum: unknown;
   #sequence = 0;
@@ -53,6 +55,7 @@ export class CriteriaIndex<Subscriber> {
 
   add(subscriber: Subscriber, selector: Selector): void {
     this.#size++;
+    this.#ofFields.clear();
     const group = this.#groups.get(selector.id) ?? this.#addGroup(selector);
     group.subscribers.add(subscriber);
   }
@@ -61,6 +64,7 @@ export class CriteriaIndex<Subscriber> {
     const group = this.#groups.get(id);
     if (group?.subscribers.delete(subscriber) !== true) return;
     this.#size--;
+    this.#ofFields.clear();
     if (group.subscribers.size > 0) return;
     this.#groups.delete(id);
     this.#tree.remove(group);
@@ -91,6 +95,13 @@ export class CriteriaIndex<Subscriber> {
     return group;
   }
 
+  #subscribersOf(groups: () => Iterable<CriteriaGroup<Subscriber>>): ReadonlySet<Subscriber> {
+    const all =
+      this.#ofFields.get(groups) ?? new Set([...groups()].flatMap(({ subscribers }) => [...subscribers]));
+    this.#ofFields.set(groups, all);
+    return all;
+  }
+
   #measured(filter: Filter, cost: number, subscribers: () => ReadonlySet<Subscriber>): MeasuredFilter {
     const { runtime, onSpent, onExcess } = this.#options;
     const report = (ms: number, excessMs: number): void => {
@@ -99,8 +110,4 @@ export class CriteriaIndex<Subscriber> {
     };
     return new MeasuredFilter(filter, { runtime, cost, onSpent: report });
   }
-}
-
-function subscribersOf<Subscriber>(groups: Iterable<CriteriaGroup<Subscriber>>): Set<Subscriber> {
-  return new Set(Iterator.from(groups).flatMap(({ subscribers }) => subscribers));
 }

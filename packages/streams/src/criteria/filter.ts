@@ -63,11 +63,17 @@ function withSortedKeys(value: unknown): unknown {
 function requirementsOf(query: object): Requirement[] {
   return Object.entries(query).flatMap(([field, operand]): Requirement | Requirement[] => {
     if (field === '$and') return (operand as object[]).flatMap(requirementsOf);
-    if (field === '$or') return { anyOf: (operand as object[]).map(requirementsOf) };
+    if (field === '$or') return alternativesOf(operand as object[]);
     if (field === '$nor') return [];
     const operators: FieldCriteria = isOperators(operand) ? operand : { $eq: operand };
     return equalityOf(field, operators) ?? rangeOf(field, operators) ?? [];
   });
+}
+
+/** Returns nothing if an alternative requires nothing. The limits do not count empty ones, so there may be thousands. */
+function alternativesOf(queries: readonly object[]): Requirement[] {
+  const anyOf = queries.map(requirementsOf);
+  return anyOf.some(({ length }) => length === 0) ? [] : [{ anyOf }];
 }
 
 function equalityOf(field: string, operators: FieldCriteria): Equality | undefined {

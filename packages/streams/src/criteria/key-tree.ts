@@ -4,23 +4,23 @@ import type { ValueCounts } from './value-counts.ts';
 
 /** Number of items that a branch lists before it indexes further ones. A lookup takes about as long as evaluating criteria. */
 const LISTED_MAX = 2;
-/** Maximum number of branches in which several keys together place an item. Two lists of values would otherwise take a branch for each pair. */
+/** An item with more branches is indexed further only by a range. Two long lists would otherwise take a branch for each pair of values. */
 const COPIES_MAX = 64;
+/**
+ * Number of values of a datum that a branch reads for each item with that field, before it reports all these items instead. Many branches may
+ * read the same long list, whereas criteria stop at its first match.
+ */
+const VALUES_PER_ITEM = 4;
+/** Exceeds the length of any list. Unlike infinity, it is a small integer for V8. */
+const ALL_VALUES = 2 ** 30 - 1;
 /**
  * Number of items with the same value that count as much as one with an overlapping range. The former share a branch, in which their other
  * requirements separate them.
  */
 const RANGE_WEIGHT = 64;
 
-/** The parts that a tree and all its branches have in common. */
-interface TreeContext<Item> {
-  /** Covers all items, including the requirements by which they are not indexed. */
-  readonly values: Pick<ValueCounts, 'of'>;
-  /** Wraps the function that reads a field of each datum for some items. */
-  readonly measure: (read: Filter, items: () => Iterable<Item>) => Visitor;
-}
-
-type Visitor = { readonly isWanted: Filter };
+/** Wraps the function that reads a field of each datum for some items. */
+type MeasureField<Item> = (read: Filter, items: () => Iterable<Item>) => Filter;
 
 /** A key for an item, and the requirements that are left for its branches. */
 interface Placement {
@@ -28,18 +28,19 @@ interface Placement {
   readonly rest: readonly Requirement[];
 }
 
-/** A matching datum fulfils at least one of the keys. `count` is the number of items that compete for the same data. */
+/** A matching datum fulfils at least one of the keys. */
 interface KeyChoice {
   readonly placements: readonly Placement[];
-  readonly count: number;
+  /** Estimates how many items compete for the same data. */
+  readonly score: number;
 }
 
-const UNINDEXED: KeyChoice = { placements: [], count: Number.POSITIVE_INFINITY };
+const NO_KEY: KeyChoice = { placements: [], score: Number.POSITIVE_INFINITY };
 
 /** The items that require certain values or ranges of one field. */
 interface FieldIndex<Item> {
-  /** Passes the values of a datum to the lookup. */
-  readonly visitor: Visitor;
+  /** Passes the values of a datum to the lookup. Returns false if it has left some out. */
+  readonly read: Filter;
   readonly lookup: Lookup<KeyTree<Item>>;
   /** The keys of each item. Alternatives can have several for one field. */
   readonly keys: Map<Item, readonly IndexKey[]>;
@@ -50,7 +51,8 @@ interface FieldIndex<Item> {
  * of their other requirements, so a thousand limits for the price of one symbol take two lookups.
  */
 export class KeyTree<Item> {
-  readonly #context: TreeContext<Item>;
+  readonly #values: ValueCounts;
+  readonly #measure: MeasureField<Item> | undefined;
   /** The items that each datum in this tree leads to. */
   #listed: readonly Item[] = [];
   /** Most branches have no fields. */
@@ -58,8 +60,13 @@ export class KeyTree<Item> {
   /** The values of `#fields`. Iterating an array is faster. */
   #indexed: readonly FieldIndex<Item>[] | undefined;
 
-  constructor(context: TreeContext<Item>) {
-    this.#context = context;
+  /**
+   * @param values covers all items, including the requirements by which they are not indexed.
+   * @param measure only for the root. A branch limits its reads instead.
+   */
+  constructor(values: ValueCounts, measure?: MeasureField<Item>) {
+    this.#values = values;
+    this.#measure = measure;
   }
 
   /** Number of items. An item counts once for each field by which it is indexed. */
@@ -69,12 +76,10 @@ export class KeyTree<Item> {
 
   /** @param copies the number of branches at this level that get the item. */
   add(item: Item, requirements: readonly Requirement[], copies = 1): void {
-    const [only, other] = requirements;
-    // Counting the overlaps of a range takes time, and a single one needs no choice.
-    const isRange = only !== undefined && other === undefined && 'type' in only;
-    const { placements, count } = isRange ? choiceOf(only, 0) : this.#rarest(requirements, copies);
+    const choice = this.#choose(requirements, copies);
+    const { placements } = choice;
     // A spread would reserve room for 17 items in each branch.
-    if (count === UNINDEXED.count) this.#listed = this.#listed.concat([item]);
+    if (choice === NO_KEY) this.#listed = this.#listed.concat([item]);
     for (const placement of placements) this.#place(item, placement, copies * widthOf(placements));
   }
 
@@ -94,10 +99,11 @@ export class KeyTree<Item> {
   /** Reports the items for a datum. An item may occur several times. */
   find(datum: unknown, onFound: (item: Item) => void): void {
     if (this.#indexed !== undefined)
-      for (const { visitor, lookup } of this.#indexed) {
-        visitor.isWanted(datum);
+      for (const { read, lookup, keys } of this.#indexed) {
+        const isComplete = read(datum);
         // The items are reported afterwards, so that their time is not charged to all users of the field.
-        lookup.take((branch) => branch.find(datum, onFound));
+        lookup.take((branch) => isComplete && branch.find(datum, onFound));
+        if (!isComplete) for (const item of keys.keys()) onFound(item);
       }
     for (const item of this.#listed) onFound(item);
   }
@@ -109,29 +115,37 @@ export class KeyTree<Item> {
       branch.add(item, branch.#listed.length < LISTED_MAX ? [] : rest, copies);
   }
 
+  #choose(requirements: readonly Requirement[], copies: number): KeyChoice {
+    if (requirements.length > 1 && copies <= COPIES_MAX) return this.#rarest(requirements, copies);
+    // Counting the overlaps of a range takes time, and is not needed without a choice.
+    const range = requirements.find((requirement) => 'type' in requirement);
+    if (range !== undefined) return choiceOf(range, 0);
+    return copies > COPIES_MAX ? NO_KEY : this.#rarest(requirements, copies);
+  }
+
   /** Chooses the requirement that leads to the fewest items. A field such as the kind of a datum may have the same value in all criteria. */
   #rarest(requirements: readonly Requirement[], copies: number): KeyChoice {
-    let best = UNINDEXED;
+    let best = NO_KEY;
     let chosen: Requirement | undefined;
     for (const requirement of requirements) {
       const choice = this.#choiceFor(requirement);
       const fits = copies === 1 || copies * widthOf(choice.placements) <= COPIES_MAX;
-      if (fits && choice.count < best.count) [best, chosen] = [choice, requirement];
+      if (fits && choice.score < best.score) [best, chosen] = [choice, requirement];
     }
-    if (chosen === undefined) return UNINDEXED;
+    if (chosen === undefined) return NO_KEY;
     const others = requirements.filter((requirement) => requirement !== chosen);
     const placements = best.placements.map(({ key, rest }) => ({ key, rest: [...rest, ...others] }));
-    return { placements, count: best.count };
+    return { placements, score: best.score };
   }
 
-  /** The count is infinite if an alternative has no key. */
+  /** The score is infinite if an alternative has no key. */
   #choiceFor(requirement: Requirement): KeyChoice {
     if ('anyOf' in requirement) {
       const choices = requirement.anyOf.map((alternative) => this.#rarest(alternative, 1));
-      const count = choices.reduce((sum, choice) => sum + choice.count, 0);
-      return { placements: choices.flatMap(({ placements }) => placements), count };
+      const score = choices.reduce((sum, choice) => sum + choice.score, 0);
+      return { placements: choices.flatMap(({ placements }) => placements), score };
     }
-    if ('values' in requirement) return choiceOf(requirement, this.#context.values.of(requirement));
+    if ('values' in requirement) return choiceOf(requirement, this.#values.meanOf(requirement));
     const overlapping =
       this.#fields?.get(lookupName(requirement))?.lookup.countOverlapping?.(requirement) ?? 0;
     // A range usually matches more data than a value.
@@ -144,17 +158,27 @@ export class KeyTree<Item> {
     const known = this.#fields.get(lookupName(key));
     if (known !== undefined) return known;
     const keys = new Map<Item, readonly IndexKey[]>();
-    const lookup = createLookup(key, () => new KeyTree(this.#context));
-    const visit = visitValues(key.field, (value) => lookup.visit(value));
-    const index = { visitor: this.#context.measure(visit, () => keys.keys()), lookup, keys };
+    const lookup = createLookup(key, () => new KeyTree<Item>(this.#values));
+    const index = { read: this.#readerOf(key.field, { lookup, keys }), lookup, keys };
     this.#fields.set(lookupName(key), index);
     this.#indexed = [...this.#fields.values()];
     return index;
   }
+
+  #readerOf(field: string, { lookup, keys }: Omit<FieldIndex<Item>, 'read'>): Filter {
+    let valuesLeft = 0;
+    const visit = visitValues(field, (value) => --valuesLeft < 0 || lookup.visit(value));
+    const read = (datum: unknown): boolean => {
+      valuesLeft = this.#measure === undefined ? VALUES_PER_ITEM * keys.size : ALL_VALUES;
+      visit(datum);
+      return valuesLeft >= 0;
+    };
+    return this.#measure?.(read, () => keys.keys()) ?? read;
+  }
 }
 
-function choiceOf(key: IndexKey, count: number): KeyChoice {
-  return { placements: [{ key, rest: [] }], count };
+function choiceOf(key: IndexKey, score: number): KeyChoice {
+  return { placements: [{ key, rest: [] }], score };
 }
 
 /** Returns the number of branches to which keys lead. */

@@ -4,10 +4,12 @@ import type { Equality, Requirement } from './filter.ts';
 export class ValueCounts {
   readonly #byField = new Map<string, Map<unknown, number>>();
 
-  /** Returns the sum for the values of an equality. */
-  of({ field, values }: Equality): number {
+  /** Returns the average for the values of an equality. */
+  meanOf({ field, values }: Equality): number {
     const counts = this.#byField.get(field);
-    return values.values().reduce((sum: number, value) => sum + (counts?.get(value) ?? 0), 0);
+    let sum = 0;
+    for (const value of values) sum += counts?.get(value) ?? 0;
+    return sum / Math.max(1, values.size);
   }
 
   /** Adds or removes the values of criteria. */

@@ -164,6 +164,14 @@ describe('an index of criteria', () => {
       { kind: 'note', to: 0 },
     ],
     [
+      'a short list beside a long one',
+      (each) => ({
+        kind: { $in: ['trade', 'quote'] },
+        symbol: { $in: Array.from({ length: 100 }, (_, n) => 10 * each + n) },
+      }),
+      { kind: 'trade', symbol: 0 },
+    ],
+    [
       'five values',
       (each) => ({ a: 1, b: 1, c: 1, d: 1, e: 1, price: { $gte: each } }),
       { a: 1, b: 1, c: 1, d: 1, e: 1, price: 0 },
@@ -198,16 +206,53 @@ describe('an index of criteria', () => {
     expect(reads).toBe(10);
   });
 
-  it('charges the time for reading a field of a branch only to the criteria that use it', () => {
+  it('reads only the start of a long list in each branch, and charges no criteria for it', () => {
     const { index, clock, excessMs, select } = createIndex();
-    const datum = Object.defineProperty({ kind: 'note' }, 'to', { get: () => (clock.nowMs += 0.01) });
-    for (let each = 0; each < 6; each++)
+    const tags = Array.from({ length: 20 }, (_, tag) => tag);
+    for (let each = 0; each < 60; each++)
       index.add(
         each,
-        selectorOf(STREAM, { kind: 'note', [each < 4 ? 'from' : 'to']: { $in: [-each, 'all'] } }),
+        selectorOf(STREAM, { tags: each % 20, readers: { $in: ['all', 'staff'] }, id: { $ne: each } }),
       );
-    for (let count = 0; count < 1_000; count++) select(datum);
-    expect([...excessMs.keys()]).toEqual([4, 5]);
+    let reads = 0;
+    const get = (list: string[], key: string | symbol): unknown => {
+      reads++;
+      clock.nowMs += 0.000_01;
+      return Reflect.get(list, key);
+    };
+    const readers = new Proxy(['all', ...Array<string>(500).fill('guest')], { get });
+    expect(select({ tags, readers })).toHaveLength(60);
+    expect(reads).toBeLessThan(500);
+    expect(excessMs.size).toBe(0);
+  });
+
+  it('finds criteria by a value at the end of a long list, which their branch does not read', () => {
+    const { index, select } = createIndex();
+    for (let each = 0; each < 6; each++)
+      index.add(each, selectorOf(STREAM, { kind: 'note', price: { $gte: each } }));
+    expect(select({ kind: 'note', price: [...Array<string>(100).fill('none'), 4] })).toEqual([0, 1, 2, 3, 4]);
+  });
+
+  it('charges the current users of a field for a slow read', () => {
+    const { index, clock, excessMs, select } = createIndex();
+    const datum = Object.defineProperty({}, 'to', { get: () => (clock.nowMs += 1) });
+    const selectors = [selectorOf(STREAM, { to: -1 }), selectorOf(STREAM, { to: -2 })] as const;
+    const charged = (): number[] => {
+      excessMs.clear();
+      select(datum);
+      return [...excessMs.keys()];
+    };
+    index.add(0, selectors[0]);
+    index.add(9, selectorOf(STREAM, { from: 1 }));
+    expect(charged()).toEqual([0]);
+    index.add(1, selectors[1]);
+    expect(charged()).toEqual([0, 1]);
+    index.remove(0, selectors[0]);
+    expect(charged()).toEqual([1]);
+  });
+
+  it('ignores alternatives of which one requires nothing', () => {
+    expect(selectorOf(STREAM, { $or: [{ a: 1 }, {}] }).requirements).toEqual([]);
   });
 
   it('charges only slow criteria, even if ordinary ones take all the time of a producer', () => {

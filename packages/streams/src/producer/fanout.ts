@@ -357,7 +357,7 @@ export class Fanout {
     this.dispatched.bytes += block.bytes.length;
     this.#matches.distribute(block);
     const channels = this.#receivers.of(block);
-    this.deliveries?.open(block, channels.length);
+    this.deliveries?.hold(block);
     // The calls below may accept more data. That data must not reach a consumer before this block does.
     this.#isDispatching = true;
     // Leases for all readers are taken at once, plus one for this loop: an accepted datum may end the writer's lease while the block is
@@ -369,13 +369,15 @@ export class Fanout {
       for (const channel of channels) channel.offer(block);
       if (this.hasCriteria) this.#receivers.offered(block);
     } finally {
+      this.deliveries?.dropped(block);
       block.lease?.returned(block.bytes.length);
       this.#isDispatching = false;
     }
     this.#congestion.queued();
-    const isDue = this.#isAssessmentDue || this.#backpressure.hasFull;
+    const isDue = this.#isAssessmentDue;
     this.#isAssessmentDue = false;
     if (isDue) this.#backpressure.assess();
+    else this.#backpressure.dispatched();
   }
 
   #updateHeld(): void {

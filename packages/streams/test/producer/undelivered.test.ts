@@ -124,3 +124,27 @@ it('lets onUndelivered send the long queue of a lost consumer again before the p
     expect(consumer.stats.datums).toBe(sends.length);
   });
 });
+
+it('reports data that matches no criteria while another consumer does not read, and its queue when it is lost', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const undelivered: number[] = [];
+    const producer = producerNode.streams.producer(Items, {
+      onUndelivered: ({ n }) => void undelivered.push(n),
+    });
+    consumerNode.streams.consumer(Items, { criteria: { isWanted: true }, bufferBytes: 1 });
+    await producer.when().subscribed();
+    let n = 0;
+    while ((producer.consumers[0]?.stats.lagDatums ?? 0) < 3) {
+      await producer.send(blockOf(n++, true));
+      await world.sleep(10);
+    }
+    await producer.send(blockOf(-1, false));
+    await world.sleep(10);
+    expect(undelivered).toEqual([-1]);
+    consumerNode.host.crash();
+    await producer.when().subscribed().unmet();
+    await producer.close();
+    expect(undelivered).toEqual([-1, n - 3, n - 2, n - 1]);
+  });
+});

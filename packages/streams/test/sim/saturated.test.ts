@@ -143,3 +143,30 @@ it('a peer that grants credit and stops reading its shared link is dropped', () 
     await world.until(() => producer.stats.droppedTooSlow === 1, { withinMs: 45_000 });
     await flow.stop();
   }));
+
+it('a full queue does not make each datum visit all consumers, and its consumer is still dropped at the limit', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producing, steady, stalled } = await startNodes(world, 'producing', 'steady', 'stalled');
+    const Letters = stream<{ to: number[]; text: string }>('letters');
+    const producer = producing.streams.producer(Letters);
+    stalled.streams.consumer(Letters, { criteria: { to: 0 }, bufferBytes: 1 });
+    for (let to = 1; to < 300; to++) steady.streams.consumer(Letters, { criteria: { to } });
+    await producer.when().subscribed().minimumOf(300);
+    const sendWhile = async (continues: () => boolean): Promise<void> => {
+      for (let to = 1; to < 300 && continues(); to++) {
+        await producer.send({ to: [0, to], text: 'x'.repeat(100_000) });
+        await world.sleep(5);
+      }
+      expect(continues()).toBe(false);
+    };
+    await sendWhile(() => producer.consumers.every(({ stats }) => stats.lagBytes < 2e6));
+    using assess = vi.spyOn(Backpressure.prototype, 'assess');
+    for (let to = 1; to < 300; to++) {
+      await producer.send({ to: [to], text: '' });
+      await world.sleep(1);
+    }
+    expect(producer.stats.droppedTooSlow).toBe(0);
+    // An assessment of 300 consumers may wait for 3 ms.
+    expect(assess.mock.calls.length).toBeLessThan(150);
+    await sendWhile(() => producer.stats.droppedTooSlow === 0);
+  }));

@@ -72,7 +72,7 @@ export class Backpressure {
   }
 
   /** Whether a queue is full. Only then do starving consumers matter. */
-  get hasFull(): boolean {
+  #hasFull(): boolean {
     return this.#full.size > 0;
   }
 
@@ -81,12 +81,24 @@ export class Backpressure {
    * queue stops senders at once, and the last one that gets room releases them at once. Other decisions may follow a little later.
    */
   changed(channel: Subscriber): void {
-    const { channels, scope } = this.#options;
+    const { channels } = this.#options;
     const isFull = channel.isFull && channels.has(channel);
-    if (!isFull && !this.hasFull) return;
+    if (!isFull && !this.#hasFull()) return;
     if (!isFull) this.#full.delete(channel);
-    if (isFull || !this.hasFull) this.assess();
-    else this.#delayed ??= scope.after(channels.size / CONSUMERS_PER_MS, () => this.assess());
+    if (isFull || !this.#hasFull()) this.assess();
+    else this.#assessSoon();
+  }
+
+  /** Call this after a block that has filled no queue. Other consumers may have begun or ceased to starve. */
+  dispatched(): void {
+    if (!this.#hasFull()) return;
+    if (this.#options.channels.size <= CONSUMERS_PER_MS) this.assess();
+    else this.#assessSoon();
+  }
+
+  #assessSoon(): void {
+    const { channels, scope } = this.#options;
+    this.#delayed ??= scope.after(channels.size / CONSUMERS_PER_MS, () => this.assess());
   }
 
   /** Decides again, for all consumers. */
@@ -103,9 +115,9 @@ export class Backpressure {
     const busy = busyPeers(full, nowMs);
     const delaysOthers =
       disconnectLagging &&
-      this.hasFull &&
+      this.#hasFull() &&
       all.some((channel) => channel.isStarving && !busy.has(channel.account.waiting));
-    const isHeld = delaysOthers ? full.some((channel) => mayCatchUp(channel, nowMs)) : this.hasFull;
+    const isHeld = delaysOthers ? full.some((channel) => mayCatchUp(channel, nowMs)) : this.#hasFull();
     if (disconnectLagging && this.#dropLagging(full, isHeld)) return;
     const slow = delaysOthers && this.#isWanted ? full.filter((channel) => !channel.isHeldBack) : [];
     // The subscriptions of one peer share an account, which is charged once.

@@ -1,3 +1,4 @@
+import { InFlightMap } from '@mosaik/primitives';
 import type { Block, BlockDatum } from '../../wire/block.ts';
 import { BlockCursor } from '../../wire/block-reader.ts';
 import type { Sequence } from '../../wire/messages.ts';
@@ -5,85 +6,74 @@ import type { Sequence } from '../../wire/messages.ts';
 /** Receives the undelivered data of a block. The iterator yields one cursor, which each step moves on. */
 export type OnUndelivered = (data: Iterable<BlockDatum>) => void;
 
-/** A block whose data may still be delivered. */
+/** A shared block whose data may still be delivered. */
 interface TrackedBlock {
-  readonly block: Block;
-  /** One byte for each datum: 1 if it was handed to a connection. */
-  readonly isDelivered: Uint8Array;
-  /** Number of consumers that still have data of the block in their queue. */
+  readonly first: Sequence;
+  /** For each datum, the number of holders that have it or have delivered it. */
+  readonly counts: Uint32Array;
   holders: number;
 }
 
 /**
- * Finds data that was handed to no connection, for `onUndelivered`. It keeps each block until all consumers are done with it, so it is
- * only created if `onUndelivered` is set.
+ * Finds data that was handed to no connection, for `onUndelivered`. A datum is reported when its last holder drops it, so a consumer that lags
+ * delays only its own data. A holder has a shared block, or a copy with a part of its data and the same end.
  */
 export class DeliveryTracker {
   readonly #onUndelivered: OnUndelivered;
-  readonly #pages: TrackedBlock[] = [];
+  /** By their ends. */
+  readonly #blocks = new InFlightMap<Sequence, TrackedBlock>();
 
   constructor(onUndelivered: OnUndelivered) {
     this.#onUndelivered = onUndelivered;
   }
 
-  /** Adds a block that was queued for `holders` consumers, in full or in part. */
-  open(block: Block, holders: number): void {
-    this.#pages.push({ block, isDelivered: new Uint8Array(block.count), holders });
-    this.#settleFirst();
+  /** Counts a holder. The first one must have the shared block, and keep it until it was offered to all consumers. */
+  hold(block: Block): void {
+    if (block.count === 0) return;
+    const { first, next, count } = block;
+    const tracked = this.#blocks.get(next) ?? { first, counts: new Uint32Array(count), holders: 0 };
+    if (tracked.holders++ === 0) this.#blocks.set(next, tracked);
+    addTo(tracked, block, 1);
   }
 
-  /** Marks data as delivered. `sent` is a block, or the matching part of blocks, that was handed to a connection. */
-  delivered(sent: Block): void {
-    let at = this.#indexOf(sent.first);
-    if (this.#pages[at]?.block === sent) return void this.#pages[at]?.isDelivered.fill(1);
-    const cursor = new BlockCursor(sent);
-    while (!cursor.isDone) {
-      cursor.advance();
-      while (this.#isBefore(at, cursor.sequence)) at++;
-      const page = this.#pages[at];
-      if (page !== undefined) page.isDelivered[cursor.sequence - page.block.first] = 1;
-    }
+  /** Ends a hold, because the block was handed to a connection. */
+  delivered(block: Block): void {
+    this.#release(block);
   }
 
-  /** Call this when a consumer has sent or dropped everything from `from` up to `next`. */
-  released(from: Sequence, next: Sequence): void {
-    for (let at = this.#indexOf(from); at < this.#pages.length; at++) {
-      const page = this.#pages[at] as TrackedBlock;
-      if (page.block.next > next) break;
-      page.holders--;
-    }
-    this.#settleFirst();
+  /** Ends a hold without a delivery. */
+  dropped(block: Block): void {
+    const tracked = this.#release(block);
+    const lost = tracked && addTo(tracked, block, -1);
+    if (lost !== undefined) this.#onUndelivered(datumsOf(block, lost));
   }
 
-  #settleFirst(): void {
-    while (this.#pages[0]?.holders === 0) {
-      const page = this.#pages.shift() as TrackedBlock;
-      if (page.isDelivered.includes(0)) this.#onUndelivered(undeliveredOf(page));
-    }
-  }
-
-  /** Index of the page that contains `sequence`, or of the next page. Pages are in ascending order. */
-  #indexOf(sequence: Sequence): number {
-    let low = 0;
-    let high = this.#pages.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#pages[middle] as TrackedBlock).block.next > sequence) high = middle;
-      else low = middle + 1;
-    }
-    return low;
-  }
-
-  #isBefore(at: number, sequence: Sequence): boolean {
-    const page = this.#pages[at];
-    return page !== undefined && page.block.next <= sequence;
+  #release({ next, count }: Block): TrackedBlock | undefined {
+    const tracked = count === 0 ? undefined : this.#blocks.get(next);
+    if (tracked !== undefined && --tracked.holders === 0) this.#blocks.delete(next);
+    return tracked;
   }
 }
 
-function* undeliveredOf({ block, isDelivered }: TrackedBlock): Generator<BlockDatum, void, void> {
-  const cursor = new BlockCursor(block);
+/** Changes the counts of the data of a block. If some have become 0, returns a 1 for each of these datums. */
+function addTo({ first, counts }: TrackedBlock, block: Block, change: 1 | -1): Uint8Array | undefined {
+  const cursor = block.count === counts.length ? undefined : new BlockCursor(block);
+  let lost: Uint8Array | undefined;
   for (let index = 0; index < block.count; index++) {
+    cursor?.advance();
+    const at = cursor === undefined ? index : cursor.sequence - first;
+    counts[at] = (counts[at] as number) + change;
+    if (counts[at] !== 0) continue;
+    lost ??= new Uint8Array(block.count);
+    lost[index] = 1;
+  }
+  return lost;
+}
+
+function* datumsOf(block: Block, lost: Uint8Array): Generator<BlockDatum, void, void> {
+  const cursor = new BlockCursor(block);
+  for (const isLost of lost) {
     cursor.advance();
-    if (isDelivered[index] === 0) yield cursor;
+    if (isLost === 1) yield cursor;
   }
 }

@@ -212,25 +212,21 @@ export class Subscriber implements LimitedSender {
 
   /** Queues a block, or only its matching data if the subscription has criteria. */
   offer(shared: Block): void {
-    // A consumer that was dormant is no holder of the blocks in between.
+    // A consumer that was dormant had no data in the blocks in between.
     if (this.#offeredTo === this.#doneTo) this.#doneTo = shared.first;
-    if (this.#isOver) {
-      // Until this subscription is removed, it counts as a holder of each block.
-      this.#offeredTo = shared.next;
-      this.#release(shared.next);
-      return;
-    }
+    if (this.#isOver) return;
     if (this.#doneTo === shared.first && this.isIdle) this.#movedAtMs = this.#options.runtime.now();
     const own = this.#criteriaWriter === undefined ? shared : this.#criteriaWriter.seal(shared.next);
     this.#offeredTo = shared.next;
     this.#hasShare = own !== undefined && own.count > 0;
     if (this.#hasShare) this.#matchedAtBytes = this.#options.dispatched.bytes;
     if (own === undefined) {
-      if (this.isIdle) this.#release(shared.next);
+      if (this.isIdle) this.#doneTo = shared.next;
       return;
     }
     // For a shared block the lease was taken by the caller.
     if (own !== shared) own.lease?.give(own.bytes.length);
+    this.#options.deliveries?.hold(own);
     this.#queue.tryPush(own);
     if (this.#criteriaWriter !== undefined) this.account.copiedBytes += own.bytes.length;
     this.#queuedDatums += own.count;
@@ -308,15 +304,19 @@ export class Subscriber implements LimitedSender {
     if (this.#isOver) return;
     this.#isOver = true;
     if (this.#criteriaWriter !== undefined) this.account.copiedBytes -= this.queuedBytes;
-    // A block that the link was given, or that waits for room in it, may still be written.
-    let dropped = this.#isWaitingForLink ? this.#queue.tryTake() : (this.#held ?? this.#queue.tryTake());
-    for (; dropped !== undefined; dropped = this.#queue.tryTake())
-      dropped.lease?.returned(dropped.bytes.length);
+    for (
+      let block = this.#held ?? this.#queue.tryTake();
+      block !== undefined;
+      block = this.#queue.tryTake()
+    ) {
+      this.#options.deliveries?.dropped(block);
+      // A block that the link was given, or that waits for room in it, may still be written.
+      if (block !== this.#held || !this.#isWaitingForLink) block.lease?.returned(block.bytes.length);
+    }
     this.#held = undefined;
     this.#heldBytes = 0;
     this.#queuedDatums = 0;
     this.#options.egress?.leave(this);
-    this.#release(this.#offeredTo);
     this.#reportIdle();
   }
 
@@ -377,13 +377,8 @@ export class Subscriber implements LimitedSender {
     this.#bytes += block.dataBytes;
     this.#movedAtMs = this.#options.runtime.now();
     this.#options.onSent(block.count, block.dataBytes);
-    this.#options.deliveries?.delivered(block);
-    this.#release(this.#queue.length === 0 ? this.#offeredTo : block.next);
-  }
-
-  #release(next: Sequence): void {
-    this.#options.deliveries?.released(this.#doneTo, next);
-    this.#doneTo = next;
+    if (!this.#isOver) this.#options.deliveries?.delivered(block);
+    this.#doneTo = this.#queue.length === 0 ? this.#offeredTo : block.next;
   }
 
   #reportLevel(): void {

@@ -2,7 +2,7 @@ import { encodeCbor } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { it } from 'vitest';
 import { compareEncoded } from '../src/state/encoded-key.ts';
-import { type CollectionKey, compareKeys } from '../src/state/sort-key.ts';
+import { type CollectionKey, compareKeys, type SortKey } from '../src/state/sort-key.ts';
 
 /** Values at which the size of the encoding changes. */
 const boundary = fc.constantFrom<CollectionKey>(
@@ -30,9 +30,15 @@ const rare = fc.oneof(
   fc.uint8Array(),
   fc.array(common, { maxLength: 30, size: 'max' }),
 );
-const item = fc.oneof({ arbitrary: common, weight: 4 }, rare);
+const opaque = fc.uint8Array({ max: 2, maxLength: 30 }).map((encoded) => ({ encoded }));
+/** The indexes of a collection have lists that contain other keys. */
+const nested = fc.oneof(
+  opaque,
+  fc.array(fc.oneof(common, fc.array(common, { maxLength: 2 })), { maxLength: 2 }),
+);
+const item = fc.oneof({ arbitrary: common, weight: 4 }, rare, nested) as fc.Arbitrary<CollectionKey>;
 
-function compare(stored: CollectionKey, key: CollectionKey): number | undefined {
+function compare(stored: SortKey, key: SortKey): number | undefined {
   const bytes = new Uint8Array(Buffer.concat([Uint8Array.of(0xff), encodeCbor(stored)]));
   return compareEncoded({ bytes, view: new DataView(bytes.buffer) }, 1, key);
 }
@@ -57,4 +63,9 @@ it('encoded keys have the same order as decoded ones', async () => {
 
 it('lists of common numbers, byte arrays and strings are compared without decoding them', async () => {
   await fc.assert(fc.property(fc.array(common), (key) => compare(key, key) === 0));
+});
+
+it('objects and nested lists are compared without decoding them', async () => {
+  const keys = fc.oneof(opaque, fc.array(fc.oneof(nested, common))) as fc.Arbitrary<SortKey>;
+  await fc.assert(fc.property(keys, (key) => compare(key, key) === 0));
 });

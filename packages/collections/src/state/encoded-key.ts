@@ -17,6 +17,9 @@ const FLOAT64 = 0xfb;
 /** First byte of a CBOR list of up to 23 items, without its length. */
 const LIST = 0x80;
 const LIST_LENGTH_MAX = 23;
+/** First byte of an `OpaqueKey`, which is a map with one field, and the offset of its bytes. */
+const OPAQUE = 0xa1;
+const OPAQUE_HEAD_BYTES = 2 + 'encoded'.length;
 
 /** Maximum length of a common prefix that is compared in a loop. Strings with a longer one are decoded. */
 const PREFIX_LENGTH_MAX = 512;
@@ -29,14 +32,16 @@ interface KeyMemory {
 
 /** Compares the key at `start` with another one, as `compareKeys` does. Returns undefined if the key has to be decoded for this. */
 export function compareEncoded(memory: KeyMemory, start: number, key: SortKey): number | undefined {
+  if (memory.bytes[start] === OPAQUE && typeof key === 'object' && 'encoded' in key)
+    return compareScalar(memory, start + OPAQUE_HEAD_BYTES, key.encoded);
   if (!Array.isArray(key)) return compareScalar(memory, start, key);
   const length = (memory.bytes[start] as number) - LIST;
   if (length < 0 || length > LIST_LENGTH_MAX) return undefined;
   const shared = Math.min(length, key.length);
   for (let index = 0, at = start + 1; index < shared; index++) {
-    const order = compareScalar(memory, at, key[index]);
+    const order = compareEncoded(memory, at, key[index]);
     if (order !== 0) return order;
-    at += scalarBytesAt(memory, at);
+    at += itemBytesAt(memory, at);
   }
   return length - key.length;
 }
@@ -66,10 +71,15 @@ function argumentAt(memory: KeyMemory, start: number, head: number): number {
   return size === UINT32 ? memory.view.getUint32(start + 1) : memory.view.getUint16(start + 1);
 }
 
-/** Returns the size of an item that {@link compareScalar} has read. */
-function scalarBytesAt(memory: KeyMemory, start: number): number {
+/** Returns the size of an item of a list that {@link compareEncoded} has found to be equal. */
+function itemBytesAt(memory: KeyMemory, start: number): number {
   const head = memory.bytes[start] as number;
-  return headBytes(head) + (head >= BYTES && head < LIST ? argumentAt(memory, start, head) : 0);
+  if (head < BYTES || head === FLOAT64) return headBytes(head);
+  if (head < LIST) return headBytes(head) + argumentAt(memory, start, head);
+  if (head === OPAQUE) return OPAQUE_HEAD_BYTES + itemBytesAt(memory, start + OPAQUE_HEAD_BYTES);
+  let bytes = 1;
+  for (let left = head - LIST; left > 0; left--) bytes += itemBytesAt(memory, start + bytes);
+  return bytes;
 }
 
 function compareBytesAt(bytes: Uint8Array, start: number, length: number, key: Uint8Array): number {

@@ -104,7 +104,8 @@ export function isSimpleKey(key: unknown): key is SimpleKey {
 /** Returns 32 bits that look random. Equal keys have the same. */
 export function hashOf(key: SimpleKey): number {
   let hash = 0;
-  if (typeof key === 'number') hash = Math.imul(key ^ (key / 2 ** 32), 0x5bd1e995);
+  // The product contains the fraction.
+  if (typeof key === 'number') hash = Math.imul(key ^ (key / 2 ** 32) ^ (key * 2 ** 32), 0x5bd1e995);
   else
     for (let index = 0; index < key.length; index++)
       hash = Math.imul(hash ^ key.charCodeAt(index), 0x5bd1e995);

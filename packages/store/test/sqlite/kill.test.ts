@@ -39,6 +39,7 @@ async function killAgainAndAgain(kills: readonly Kill[]): Promise<void> {
   await using place = createPlace();
   const printed: string[] = [];
   let found = 0;
+  let foundSnapshot: number | undefined;
   for (const kill of kills) {
     const lines = await runWriter(place.path, kill);
     const opened = lastOf(lines, 'opened');
@@ -55,8 +56,10 @@ async function killAgainAndAgain(kills: readonly Kill[]): Promise<void> {
     expect(mirror.extent.next).toBeGreaterThanOrEqual(lastOf(printed, 'mirror') ?? 0);
     expect(await findDifference(mirror, 1)).toBeUndefined();
     const snapshot = await store.loadSnapshot(VIEW);
-    const [saved, saving] = [lastOf(printed, 'saved'), lastOf(printed, 'saving')];
-    expect([saved, saving]).toContain(snapshot?.[0]);
+    // The previous process may have saved a snapshot that it could not report.
+    const saved = lastOf(lines, 'saved') ?? foundSnapshot;
+    expect([saved, lastOf(lines, 'saving') ?? saved]).toContain(snapshot?.[0]);
+    foundSnapshot = snapshot?.[0];
     if (snapshot !== undefined) expect(Buffer.compare(snapshot, snapshotAt(snapshot[0] ?? 0))).toBe(0);
     found = own.extent.next;
     await store.close();

@@ -100,9 +100,12 @@ function namesPlaces(args) {
  * @param {{ env: NodeJS.ProcessEnv, rest: string[] }} options
  * @returns {Command}
  */
-function longSimulations(node, { env, rest }) {
+function longSimulations(node, { env, rest: given }) {
   const long = { ...env, MOSAIK_SIM: 'long' };
-  if (namesPlaces(rest)) return tests(node, { env: long, rest });
+  // Most tests run all their seeds within one timeout. A test that exceeds it keeps its world, and all later ones of its worker fail.
+  const hasTimeout = given.some((arg) => /^--test-?timeout/i.test(arg));
+  const rest = hasTimeout || env['MOSAIK_SEEDS'] === undefined ? given : [...given, '--testTimeout=0'];
+  if (namesPlaces(given)) return tests(node, { env: long, rest });
   return tests(node, { env: { ...long, MOSAIK_SEEDS_OF: 'all' }, rest: [...simulations, ...rest] });
 }
 

@@ -44,6 +44,13 @@ describe('npm run sim', () => {
     expect(env).toMatchObject({ MOSAIK_SIM: 'long', MOSAIK_SEEDS: '3' });
   });
 
+  it('lifts the timeout of tests if the number of seeds is given, unless the caller sets one', () => {
+    const timeoutsOf = (...args: string[]) => run(...args).args.filter((arg) => arg.includes('Timeout'));
+    expect(timeoutsOf('--seeds', '3')).toEqual(['--testTimeout=0']);
+    expect(timeoutsOf('--seeds', '3', '--testTimeout=5')).toEqual(['--testTimeout=5']);
+    expect(timeoutsOf()).toEqual([]);
+  });
+
   it('runs only the simulations in the given files and folders', () => {
     expect(run('tools/setup', '-t', 'x').args.slice(2)).toEqual(['tools/setup', '-t', 'x']);
     expect(run('--project=mosaik', 'regions').args.slice(2)).toEqual(['--project=mosaik', 'regions']);

@@ -324,6 +324,12 @@ export const UNUSED: readonly UnusedCode[] = [
     replacement: 'export {};',
     reason: 'no id or address is written in this base',
   })),
+  ...['base16', 'base32', 'base36', 'base58'].map((base) => ({
+    module: `multiformats/dist/src/bases/${base}.js`,
+    pattern: /^export const base(16upper|32\w+|36\w*|58flickr) = .*?^\}\);/gms,
+    onlyInBrowsers: true,
+    reason: 'no id or address is written in these variants',
+  })),
   {
     module: '@libp2p/yamux/dist/src/muxer.js',
     names: ['onData', 'sendFrame', 'ping', 'handlePingResponse'],

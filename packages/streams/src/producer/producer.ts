@@ -30,7 +30,8 @@ export interface ProducerOptions<In> {
   /**
    * Receives data that `send` accepted but that was handed to no consumer's connection: there was no subscriber, no criteria matched,
    * or all matching consumers disconnected first. The datum is passed as it was sent, without transformations of the schema. The
-   * callback receives a copy, never runs within another call of the producer, and may send.
+   * callback receives a copy, never runs within another call of the producer, and may send. It receives a datum when no consumer has it in its queue
+   * any more, so data that matches no criteria can precede older data of a lost consumer.
    *
    * Data that a share has taken counts as delivered. Do not send data of a retained stream again, because each attempt would be stored.
    */

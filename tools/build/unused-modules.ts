@@ -350,6 +350,18 @@ export const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: NO_METRICS,
   },
+  {
+    module: '@libp2p/utils/dist/src/tracked-map.js',
+    replacement: 'export const trackedMap = () => new Map();',
+    onlyInBrowsers: true,
+    reason: NO_METRICS,
+  },
+  ...['abstract-stream-muxer', 'abstract-multiaddr-connection'].map((name) => ({
+    module: `@libp2p/utils/dist/src/${name}.js`,
+    pattern: /this\.metrics\?\.increment\(.*\)(?=;$)/gm,
+    onlyInBrowsers: true,
+    reason: NO_METRICS,
+  })),
   { module: '@libp2p/noise/dist/src/metrics.js', onlyInBrowsers: true, reason: NO_METRICS },
   {
     module: '@libp2p/noise/dist/src/logger.js',

@@ -95,9 +95,13 @@ function ordered(limit: unknown): Ordered | undefined {
   return isOrdered && !Number.isNaN(value) ? value : undefined;
 }
 
-/** Returns a function that calls `visit` with each value of a datum with which criteria compare a field, until it returns true. It never throws. */
-export function visitValues(field: string, visit: (value: unknown) => boolean): Filter {
-  return withoutErrors(hasItem(field.split('.'), visit));
+/**
+ * Returns a function that calls `visit` with each value of a datum with which criteria compare a field, until it returns true. It never throws.
+ *
+ * @param stops is called before each item of a list, even if that item has no value, and ends the visit if it returns true.
+ */
+export function visitValues(field: string, visit: Test, stops: () => boolean): Filter {
+  return withoutErrors(hasItem(field.split('.'), visit, stops));
 }
 
 /**
@@ -156,9 +160,12 @@ function compileOperator(path: FieldPath, name: string, wanted: unknown): Filter
 }
 
 /** Returns a filter for data whose value at the path passes the test, or is a list with an item that does. */
-function hasItem(path: FieldPath, test: Test): Filter {
-  return hasValue(path, (value) =>
-    Array.isArray(value) ? value.some((item) => test(comparable(item))) : test(comparable(value)),
+function hasItem(path: FieldPath, test: Test, stops?: () => boolean): Filter {
+  const testItem = (item: unknown): boolean => stops?.() || test(comparable(item));
+  return hasValue(
+    path,
+    (value) => (Array.isArray(value) ? value.some(testItem) : test(comparable(value))),
+    stops,
   );
 }
 
@@ -190,16 +197,17 @@ function comparable(value: unknown): unknown {
  * Returns a filter for data with a value at the path that passes the test. A path that leads through a list continues in each of its
  * items.
  */
-function hasValue(path: FieldPath, test: Test): Filter {
+function hasValue(path: FieldPath, test: Test, stops?: () => boolean): Filter {
   const [name, ...rest] = path;
   if (name === undefined) return test;
-  const next = hasValue(rest, test);
+  const next = hasValue(rest, test, stops);
   const isIndex = /^\d+$/.test(name);
   // Other inherited properties count, such as the getters of a class.
   const isBuiltIn = name in Object.prototype;
   const filter: Filter = (value) => {
     if (typeof value !== 'object' || value === null) return test(undefined);
-    if (Array.isArray(value) && !isIndex) return value.some((item) => !Array.isArray(item) && filter(item));
+    if (Array.isArray(value) && !isIndex)
+      return value.some((item) => stops?.() || (!Array.isArray(item) && filter(item)));
     return next(
       isBuiltIn && !Object.hasOwn(value, name) ? undefined : (value as Record<string, unknown>)[name],
     );

@@ -7,7 +7,7 @@ const LISTED_MAX = 2;
 /** An item with more branches is indexed further only by a range. Two long lists would otherwise take a branch for each pair of values. */
 const COPIES_MAX = 64;
 /**
- * Number of values of a datum that a branch reads for each item with that field, before it reports all these items instead. Many branches may
+ * Number of values in the lists of a datum that a branch reads for each item with that field, before it reports all these items instead. Many branches may
  * read the same long list, whereas criteria stop at its first match.
  */
 const VALUES_PER_ITEM = 4;
@@ -167,7 +167,11 @@ export class KeyTree<Item> {
 
   #readerOf(field: string, { lookup, keys }: Omit<FieldIndex<Item>, 'read'>): Filter {
     let valuesLeft = 0;
-    const visit = visitValues(field, (value) => --valuesLeft < 0 || lookup.visit(value));
+    const visit = visitValues(
+      field,
+      (value) => lookup.visit(value),
+      () => --valuesLeft < 0,
+    );
     const read = (datum: unknown): boolean => {
       valuesLeft = this.#measure === undefined ? VALUES_PER_ITEM * keys.size : ALL_VALUES;
       visit(datum);

@@ -226,6 +226,19 @@ describe('an index of criteria', () => {
     expect(excessMs.size).toBe(0);
   });
 
+  it('reads only the start of a long list in a branch, even if its items have no values', () => {
+    const { index, select } = createIndex();
+    for (let each = 0; each < 3; each++)
+      index.add(
+        each,
+        selectorOf(STREAM, { id: { $exists: true, $ne: each }, kind: null, 'items.tags': 'new' }),
+      );
+    let reads = 0;
+    const item = Object.defineProperty({}, 'tags', { get: () => ++reads && [] });
+    expect(select({ items: Array<object>(1_000).fill(item) })).toEqual([]);
+    expect(reads).toBe(4);
+  });
+
   it('finds criteria by a value at the end of a long list, which their branch does not read', () => {
     const { index, select } = createIndex();
     for (let each = 0; each < 6; each++)

@@ -19,7 +19,11 @@ function fail(error: unknown): never {
 
 function nothing(): void {}
 
-function createFanout(scope: Scope, seals = new SealScheduler(scope.runtime)): Fanout {
+function createFanout(
+  scope: Scope,
+  seals = new SealScheduler(scope.runtime),
+  onUndelivered?: () => void,
+): Fanout {
   return new Fanout({
     scope,
     seals,
@@ -27,7 +31,7 @@ function createFanout(scope: Scope, seals = new SealScheduler(scope.runtime)): F
     sends: new SendBudget(scope.runtime),
     disconnectLagging: true,
     copiedBytes: 1e6,
-    onUndelivered: undefined,
+    onUndelivered,
     journal: undefined,
     onHeld: nothing,
     onTooSlow: nothing,
@@ -57,7 +61,7 @@ function subscribe(
     selector,
     bounds: { bytes: 1e6, softBytes: 1e6, copiedBytes: 1e6 },
     egress: undefined,
-    deliveries: undefined,
+    deliveries: fanout.deliveries,
     dispatched: fanout.dispatched,
     account: new PeerAccounts(runtime, () => 0).of(peer),
     epoch: '0123456789abcdef' as Epoch,
@@ -96,6 +100,25 @@ it('a new consumer receives the next datum, even if its subscription has resumed
   await fanout.flushed();
   expect(late.view().stats.datums).toBe(1);
 });
+
+it.each([true, false])(
+  'the block of a removed consumer is undelivered unless its link has just accepted it (%s)',
+  async (isAccepted) => {
+    await using scope = createScope({ runtime: systemRuntime, name: 'producer', onError: fail });
+    const onUndelivered = vi.fn();
+    const fanout = createFanout(scope, undefined, onUndelivered);
+    const subscriber = subscribe(fanout, scope);
+    const { link } = subscriber;
+    const accept = link.trySendEncoded.bind(link);
+    using _full = vi.spyOn(link, 'trySendEncoded').mockReturnValue(false);
+    using waiting = vi.spyOn(link, 'sendEncoded').mockReturnValue(new Promise(nothing));
+    void send(fanout);
+    fanout.seal();
+    if (isAccepted) accept(waiting.mock.calls[0]?.[0] as Uint8Array);
+    fanout.remove(subscriber);
+    expect(onUndelivered).toHaveBeenCalledTimes(isAccepted ? 0 : 1);
+  },
+);
 
 describe('many streams of one node', () => {
   /** Creates streams with a clock that advances by 20 µs for each block that is sent. */

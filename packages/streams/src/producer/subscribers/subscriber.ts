@@ -62,6 +62,8 @@ export class Subscriber implements LimitedSender {
   /** Size of this block. Its `bytes` may be empty as soon as the link has accepted them. */
   #heldBytes = 0;
   #isWaitingForLink = false;
+  /** The link's number of sent messages while it has not accepted the held block. The promise of that block resolves a little later. */
+  #sentMessages = Number.POSITIVE_INFINITY;
   #isWaitingForEgress = false;
   #hasTurn = false;
   #queuedDatums = 0;
@@ -303,13 +305,12 @@ export class Subscriber implements LimitedSender {
   drop(): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    const { deliveries } = this.#options;
     if (this.#criteriaWriter !== undefined) this.account.copiedBytes -= this.queuedBytes;
-    for (
-      let block = this.#held ?? this.#queue.tryTake();
-      block !== undefined;
-      block = this.#queue.tryTake()
-    ) {
-      this.#options.deliveries?.dropped(block);
+    const isHeldSent = this.link.stats.sentMessages > this.#sentMessages;
+    for (let block = this.#held ?? this.#queue.tryTake(); block; block = this.#queue.tryTake()) {
+      if (block === this.#held && isHeldSent) deliveries?.delivered(block);
+      else deliveries?.dropped(block);
       // A block that the link was given, or that waits for room in it, may still be written.
       if (block !== this.#held || !this.#isWaitingForLink) block.lease?.returned(block.bytes.length);
     }
@@ -353,8 +354,10 @@ export class Subscriber implements LimitedSender {
       this.#left(block);
       return true;
     }
+    this.#sentMessages = this.link.stats.sentMessages;
     this.link.sendEncoded(block.bytes).then(
       () => {
+        this.#sentMessages = Number.POSITIVE_INFINITY;
         this.#isWaitingForLink = false;
         if (this.#isOver) return;
         this.#left(block);

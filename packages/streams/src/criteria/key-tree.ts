@@ -5,7 +5,7 @@ import type { ValueCounts } from './value-counts.ts';
 /** Number of items that a branch lists before it indexes further ones. A lookup takes about as long as evaluating criteria. */
 const LISTED_MAX = 2;
 /** An item with more branches is indexed further only by a range. Two long lists would otherwise take a branch for each pair of values. */
-const COPIES_MAX = 64;
+const BRANCHES_MAX = 64;
 /**
  * Number of values in the lists of a datum that a branch reads for each item with that field, before it reports all these items instead. Many branches may
  * read the same long list, whereas criteria stop at its first match.
@@ -74,13 +74,13 @@ export class KeyTree<Item> {
     return (this.#indexed ?? []).reduce((sum, { keys }) => sum + keys.size, this.#listed.length);
   }
 
-  /** @param copies the number of branches at this level that get the item. */
-  add(item: Item, requirements: readonly Requirement[], copies = 1): void {
-    const choice = this.#choose(requirements, copies);
+  /** @param branches the number of branches at this level that get the item. */
+  add(item: Item, requirements: readonly Requirement[], branches = 1): void {
+    const choice = this.#choose(requirements, branches);
     const { placements } = choice;
     // A spread would reserve room for 17 items in each branch.
     if (choice === NO_KEY) this.#listed = this.#listed.concat([item]);
-    for (const placement of placements) this.#place(item, placement, copies * widthOf(placements));
+    for (const placement of placements) this.#place(item, placement, branches * widthOf(placements));
   }
 
   remove(item: Item): void {
@@ -108,28 +108,28 @@ export class KeyTree<Item> {
     for (const item of this.#listed) onFound(item);
   }
 
-  #place(item: Item, { key, rest }: Placement, copies: number): void {
+  #place(item: Item, { key, rest }: Placement, branches: number): void {
     const { lookup, keys } = this.#fieldOf(key);
     keys.set(item, [key].concat(keys.get(item) ?? []));
     for (const branch of lookup.branchesOf(key))
-      branch.add(item, branch.#listed.length < LISTED_MAX ? [] : rest, copies);
+      branch.add(item, branch.#listed.length < LISTED_MAX ? [] : rest, branches);
   }
 
-  #choose(requirements: readonly Requirement[], copies: number): KeyChoice {
-    if (requirements.length > 1 && copies <= COPIES_MAX) return this.#rarest(requirements, copies);
+  #choose(requirements: readonly Requirement[], branches: number): KeyChoice {
+    if (requirements.length > 1 && branches <= BRANCHES_MAX) return this.#rarest(requirements, branches);
     // Counting the overlaps of a range takes time, and is not needed without a choice.
     const range = requirements.find((requirement) => 'type' in requirement);
     if (range !== undefined) return choiceOf(range, 0);
-    return copies > COPIES_MAX ? NO_KEY : this.#rarest(requirements, copies);
+    return branches > BRANCHES_MAX ? NO_KEY : this.#rarest(requirements, branches);
   }
 
   /** Chooses the requirement that leads to the fewest items. A field such as the kind of a datum may have the same value in all criteria. */
-  #rarest(requirements: readonly Requirement[], copies: number): KeyChoice {
+  #rarest(requirements: readonly Requirement[], branches: number): KeyChoice {
     let best = NO_KEY;
     let chosen: Requirement | undefined;
     for (const requirement of requirements) {
       const choice = this.#choiceFor(requirement);
-      const fits = copies === 1 || copies * widthOf(choice.placements) <= COPIES_MAX;
+      const fits = branches === 1 || branches * widthOf(choice.placements) <= BRANCHES_MAX;
       if (fits && choice.score < best.score) [best, chosen] = [choice, requirement];
     }
     if (chosen === undefined) return NO_KEY;

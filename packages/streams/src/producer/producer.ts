@@ -34,7 +34,7 @@ export interface ProducerOptions<In> {
    * any more, so data that matches no criteria can precede older data of a lost consumer.
    *
    * Data that a share has taken counts as delivered. Do not send data of a retained stream again, because each attempt would be stored.
-   * Data that could not be stored is not reported: its `send` rejects instead.
+   * Data that could not be stored is not reported. Its `send` rejects instead, and after `trySend`, only a later call fails.
    */
   readonly onUndelivered?: ((datum: In) => void) | undefined;
 }

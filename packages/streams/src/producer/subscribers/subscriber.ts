@@ -62,8 +62,8 @@ export class Subscriber implements LimitedSender {
   /** Size of this block. Its `bytes` may be empty as soon as the link has accepted them. */
   #heldBytes = 0;
   #isWaitingForLink = false;
-  /** The link's number of sent messages while it has not accepted the held block. The promise of that block resolves a little later. */
-  #sentMessages = Number.POSITIVE_INFINITY;
+  /** Number of messages that the link had accepted when the held block began to wait. A higher one shows its acceptance before its promise does. */
+  #sentBeforeHeld = Number.POSITIVE_INFINITY;
   #isWaitingForEgress = false;
   #hasTurn = false;
   #queuedDatums = 0;
@@ -307,7 +307,7 @@ export class Subscriber implements LimitedSender {
     this.#isOver = true;
     const { deliveries } = this.#options;
     if (this.#criteriaWriter !== undefined) this.account.copiedBytes -= this.queuedBytes;
-    const isHeldSent = this.link.stats.sentMessages > this.#sentMessages;
+    const isHeldSent = this.link.stats.sentMessages > this.#sentBeforeHeld;
     for (let block = this.#held ?? this.#queue.tryTake(); block; block = this.#queue.tryTake()) {
       if (block === this.#held && isHeldSent) deliveries?.delivered(block);
       else deliveries?.dropped(block);
@@ -354,10 +354,10 @@ export class Subscriber implements LimitedSender {
       this.#left(block);
       return true;
     }
-    this.#sentMessages = this.link.stats.sentMessages;
+    this.#sentBeforeHeld = this.link.stats.sentMessages;
     this.link.sendEncoded(block.bytes).then(
       () => {
-        this.#sentMessages = Number.POSITIVE_INFINITY;
+        this.#sentBeforeHeld = Number.POSITIVE_INFINITY;
         this.#isWaitingForLink = false;
         if (this.#isOver) return;
         this.#left(block);

@@ -23,6 +23,8 @@ export interface AttemptOptions<Data, Result> {
   readonly lease: WorkerLease;
   /** Limits the jobs that start in one turn of the event loop. */
   readonly starts: TurnBudget;
+  /** Limits the outcomes that are sent in one turn. */
+  readonly ends: TurnBudget;
   readonly values: JobValues<Data, Result>;
   readonly handler: JobHandler<Data, Result>;
   /** Number of failed attempts after which a job fails, unless the job has a number of its own. */
@@ -63,13 +65,15 @@ export class Attempt<Data, Result> {
 
   /** Resolves when the outcome is recorded, or when the job is lost. Never rejects. */
   async run(): Promise<void> {
-    const { writer, onEnded } = this.#options;
+    const { writer, ends, onEnded } = this.#options;
     const startedAtMs = writer.runtime.now();
     const outcome = await this.#outcome();
     this.hasEnded = true;
     this.#timeout?.cancel();
     onEnded(this.#labelOf(outcome), (writer.runtime.now() - startedAtMs) / 1_000);
-    if (outcome !== undefined) await this.#record(outcome);
+    if (outcome === undefined) return;
+    if (ends.spendItems() !== undefined) await ends.admit();
+    await this.#record(outcome);
   }
 
   #labelOf(outcome: JobOperation | undefined): AttemptLabel {

@@ -126,7 +126,7 @@ export class WorkerLease {
   /** Records the results of jobs. Jobs that end in the same turn of the event loop share a command. */
   complete(job: CompletedJob): Promise<unknown> {
     const bytes = JOB_BYTES + job[0].length + (job[2]?.length ?? 0);
-    if (bytes <= SMALL_RESULT_BYTES) return this.#completed.add(job, bytes);
+    if (bytes <= SMALL_RESULT_BYTES || this.#leaving.signal.aborted) return this.#completed.add(job, bytes);
     return this.#completeLarge(job, bytes);
   }
 
@@ -163,6 +163,7 @@ export class WorkerLease {
   /** Gives back all jobs except those that are still being processed, and gets no more. */
   async leave(unfinished: readonly string[], signal: AbortSignal = this.signal): Promise<void> {
     this.#leaving.abort();
+    this.#completed.flush();
     const operation = { type: 'leaveWorker', worker: this.id, unfinished } as const;
     await this.#writer.run([operation], { signal });
   }

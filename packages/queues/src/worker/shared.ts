@@ -7,6 +7,8 @@ export interface SharedByWorkers {
   readonly assignments: Assignments;
   /** Limits the jobs that start in one turn of the event loop. */
   readonly starts: TurnBudget;
+  /** Limits the jobs whose outcomes are sent in one turn. Thousands of handlers can end together. */
+  readonly ends: TurnBudget;
   /** Limits the workers that register, renew their leases or close in one turn. They do not wait for the starts of jobs. */
   readonly commands: TurnBudget;
   /** Limits the jobs that new workers receive in one turn. The renewals of other workers wait while they are assigned. */
@@ -17,6 +19,8 @@ export interface SharedByWorkers {
 }
 
 const STARTS_PER_TURN = 128;
+/** At least as many as start, so that outcomes do not accumulate. */
+const ENDS_PER_TURN = STARTS_PER_TURN;
 const COMMANDS_PER_TURN = 64;
 /** Assigning a job takes about 10 µs. */
 const ASSIGNED_JOBS_PER_TURN = 500;
@@ -39,6 +43,7 @@ export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
   return {
     assignments: new Assignments(runtime, live),
     starts: new TurnBudget(runtime, STARTS_PER_TURN, PACED),
+    ends: new TurnBudget(runtime, ENDS_PER_TURN, PACED),
     results: new Semaphore(RESULT_BYTES_MAX),
     ...ofHandle,
   };

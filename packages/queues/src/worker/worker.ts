@@ -292,7 +292,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   protected override async onClose(): Promise<void> {
-    const { writer, closeTimeoutMs, commands } = this.#options;
+    const { writer, closeTimeoutMs, commands, ends } = this.#options;
     if (commands.spendItems() !== undefined) await commands.admit();
     const lease = this.#lease;
     const running = [...this.#running.values()];
@@ -310,6 +310,8 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       limit.abort();
     }
     this.#cancelled.abort(this.#options.closedError);
+    // Outcomes that wait for their turn go first. Otherwise other workers would repeat their jobs.
+    if (ends.pause !== undefined) await ends.admit();
     await this.#leave(lease, []);
     this.#end();
   }

@@ -1,0 +1,56 @@
+import { JobStore } from '@mosaik/collections/testing';
+import { countPerTurn } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
+import { queue } from '../../src/index.ts';
+import { type Node, onNode } from '../support/cluster.ts';
+
+const COUNT = 600;
+const Tasks = queue<number, string>('tasks', { attempts: 1 });
+
+const ends = {
+  'small results': () => 'done',
+  'large results': () => 'x'.repeat(5_000),
+  errors(): string {
+    throw new Error('the database is down');
+  },
+};
+
+/** Starts jobs whose handlers end together when `release` is called. */
+async function startJobs({ queues }: Node, end: () => string) {
+  const tasks = await queues.open(Tasks);
+  await tasks.addAll(Array.from({ length: COUNT }, (_, data) => ({ data })));
+  const { promise, resolve: release } = Promise.withResolvers<void>();
+  const worker = tasks.work(() => promise.then(end), { concurrency: COUNT, closeTimeoutMs: 0 });
+  return { tasks, worker, release };
+}
+
+it('a worker records the failures of jobs that end together over several turns of the event loop', () =>
+  onNode(async (node, world) => {
+    const { tasks, worker, release } = await startJobs(node, ends.errors);
+    await world.until(() => worker.active === COUNT, { withinMs: 100 });
+    const lookups = countPerTurn(node.host.runtime);
+    const table = Object.getPrototypeOf(new JobStore().table);
+    const { job } = table;
+    const seen = new Set<unknown>();
+    // A worker reads each job before it sends the outcome.
+    using _read = vi.spyOn(table, 'job').mockImplementation(function (this: unknown, id) {
+      if (seen.size < seen.add(id).size) lookups.count();
+      return job.call(this, id);
+    });
+    release();
+    await world.until(() => tasks.counts.failed === COUNT, { withinMs: 1_000 });
+    expect(lookups.max).toBeLessThan(COUNT / 2);
+  }));
+
+it.for(Object.entries(ends))(
+  'a closing worker records the %s of all handlers that have ended before its timeout',
+  ([, end]) =>
+    onNode(async (node, world) => {
+      const { tasks, worker, release } = await startJobs(node, end);
+      await world.until(() => worker.active === COUNT, { withinMs: 100 });
+      // This timer fires just before the timeout of the worker.
+      node.host.runtime.setTimer(0, release);
+      await worker.close();
+      expect(tasks.counts.completed + tasks.counts.failed).toBe(COUNT);
+    }),
+);

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import {
   type ConsumerOptions,
   fn,
@@ -145,6 +146,23 @@ export const loads: Readonly<Record<string, Load>> = {
   },
   'shares-400': burst(400, (index) => ({ share: `share ${index}` })),
   'criteria-250': burst(250, (index) => ({ criteria: { n: { $ne: -1 - index } } })),
+  'undelivered-lagging-40000': {
+    async prepare(node) {
+      const Items = stream<string | number>('items');
+      const bootstrap = node.local.addresses.value;
+      const other = await Network.create('bench', { listen: [], bootstrap });
+      const producer = node.streams.producer(Items, { disconnectLagging: false, onUndelivered() {} });
+      const lagging = other.streams.consumer(Items, { bufferBytes: 1_000 });
+      await producer.when().subscribed();
+      const sendAlone = (item: string | number) => producer.send(item).then(() => setImmediate());
+      // Large datums fill the link, so that the small ones wait at the producer, each in its own block.
+      while ((producer.consumers[0]?.stats.lagBytes ?? 0) < 500_000) await sendAlone('x'.repeat(20_000));
+      for (const index of range(40_000)) await sendAlone(index);
+      return async () => {
+        for await (const item of lagging) if (item === 39_999) return;
+      };
+    },
+  },
   'bulk-large-heap-tls': bulkWithLargeHeap('tls'),
   'bulk-large-heap-noise': bulkWithLargeHeap('noise'),
   'replays-4000': readers(4_000, async (node) => {

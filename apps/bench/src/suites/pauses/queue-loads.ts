@@ -1,5 +1,8 @@
+import { setImmediate } from 'node:timers/promises';
 import { type JobQueue, type Network, queue, space } from 'mosaik';
 import { ALONE, type Load, range, sliced } from './load.ts';
+
+const OUTAGE = new Error('the database is down');
 
 /** The loads of job queues, by the names of their results. */
 export const queueLoads: Readonly<Record<string, Load>> = {
@@ -46,6 +49,10 @@ export const queueLoads: Readonly<Record<string, Load>> = {
       return () => Promise.all(workers.map((worker) => worker.close()));
     },
   },
+  'complete-jobs-10000': endingTogether(() => 1),
+  'fail-jobs-10000': endingTogether(() => {
+    throw OUTAGE;
+  }),
   'drain-transaction-100000': {
     async prepare(node) {
       const shop = await node.collections.open(space('shop', { jobs: queue<number>('jobs') }), ALONE);
@@ -61,6 +68,22 @@ export const queueLoads: Readonly<Record<string, Load>> = {
   },
 };
 
+/** Ends the handlers of 10,000 jobs in one turn. They wait for one event, such as the response of a database. */
+function endingTogether(end: () => number): Load {
+  return {
+    async prepare(node) {
+      const jobs = await withBacklog(node, 10);
+      const event = Promise.withResolvers<void>();
+      const { started } = startWorkers(jobs, 10, () => event.promise.then(end));
+      await started;
+      return async () => {
+        event.resolve();
+        while (jobs.counts.active > 0) await setImmediate();
+      };
+    },
+  };
+}
+
 /** Opens a queue with waiting jobs. With `perKey`, they have 200 keys. */
 async function withBacklog(
   node: Network,
@@ -73,13 +96,17 @@ async function withBacklog(
   return jobs;
 }
 
-/** Starts workers for a thousand jobs each, which never finish. */
-function startWorkers(jobs: JobQueue<number, number>, count: number) {
+/** Starts workers for a thousand jobs each. By default, the jobs never finish. */
+function startWorkers(
+  jobs: JobQueue<number, number>,
+  count: number,
+  run = () => new Promise<number>(() => {}),
+) {
   const { promise: started, resolve } = Promise.withResolvers<void>();
   let left = 1_000 * count;
   const handler = (): Promise<number> => {
     if (--left === 0) resolve();
-    return new Promise(() => {});
+    return run();
   };
   return {
     started,

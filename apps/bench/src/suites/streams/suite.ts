@@ -3,6 +3,7 @@ import { type Result, resultOf, roundTripNames, roundTripResults } from '../../r
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { pairsWith, takeTurns } from '../../turns.ts';
 import { arraysNames, measureArrays } from './arrays.ts';
+import { criteriaGrowth, criteriaNames, measureCriteria } from './criteria.ts';
 import { crowdNames, measureCrowds } from './crowds.ts';
 import { consumersGrowth, measureGrowth } from './growth.ts';
 import { laggingNames, measureLagging } from './lagging.ts';
@@ -111,6 +112,7 @@ export const streamsSuite: Suite = {
     ...crowdNames,
     ...growthNames,
     ...manyNames,
+    ...criteriaNames,
     ...arraysNames,
   ],
   extras: [
@@ -122,9 +124,10 @@ export const streamsSuite: Suite = {
     ...crowdNames,
     ...growthNames,
     ...manyNames,
+    ...criteriaNames,
     ...arraysNames,
   ],
-  growth: [consumersGrowth, manyGrowth],
+  growth: [consumersGrowth, manyGrowth, criteriaGrowth],
   async run(context) {
     await using server = context.peers.nats === undefined ? undefined : await startNats(context.peers.nats);
     const program = context.peers.nats?.client;
@@ -145,6 +148,7 @@ export const streamsSuite: Suite = {
     await measureCrowds(context, ours, [present(nats), present(natsGo)]);
     await context.measure(growthNames, () => measureGrowth(context, ours));
     await context.measure(manyNames, () => measureMany(context));
+    await context.measure(criteriaNames, () => measureCriteria(context));
   },
 };
 

@@ -8,6 +8,9 @@ import { FailureError, resultCodeOf, SQLITE_ERROR } from './failure.ts';
 export const DURABLE =
   'PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON';
 
+/** Keeps the journals of single statements in memory. SQLite otherwise writes them to a temporary folder, which many containers do not have. */
+export const NO_TEMPORARY_FILES = 'PRAGMA temp_store = MEMORY';
+
 /** How to recognise a database of mosaik. */
 export interface FormatOptions {
   /** The kind of content, for error messages, such as `log`. */

@@ -17,7 +17,14 @@ export { absolutePath, followLinks } from './database-path.ts';
 export { type DiskSpace, diskSpaceAt } from './disk-space.ts';
 export { FailureError, failureOf, failureOfValidDatabase, type SqliteFailure } from './failure.ts';
 export { FileTurns, type FileTurnsOptions } from './file-turns.ts';
-export { DURABLE, type FormatOptions, isNewDatabase, numberOf, rollBack } from './format.ts';
+export {
+  DURABLE,
+  type FormatOptions,
+  isNewDatabase,
+  NO_TEMPORARY_FILES,
+  numberOf,
+  rollBack,
+} from './format.ts';
 export { type KillFailpoint, killAtFailpoint } from './kill-failpoint.ts';
 export { type PauseFailpoint, pauseAtFailpoint } from './pause-failpoint.ts';
 export { createPrivateFile } from './private-file.ts';

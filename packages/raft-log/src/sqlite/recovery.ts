@@ -10,6 +10,7 @@ import {
   FailureError,
   failureOfValidDatabase,
   isNewDatabase,
+  NO_TEMPORARY_FILES,
   numberOf,
   readMarker,
 } from '@mosaik/sqlite';
@@ -106,7 +107,7 @@ function connect(path: string, marked: CommitMarkerContent | undefined): Databas
         version: FORMAT_VERSION,
         markedVersion,
       });
-    database.exec(`${DURABLE}; PRAGMA cell_size_check = ON`);
+    database.exec(`${DURABLE}; ${NO_TEMPORARY_FILES}; PRAGMA cell_size_check = ON`);
     database.exec('PRAGMA trusted_schema = OFF; PRAGMA journal_size_limit = 16777216');
     requireDurable(database);
     return database;

@@ -14,6 +14,7 @@ import {
   FailureError,
   failureOfValidDatabase,
   isNewDatabase,
+  NO_TEMPORARY_FILES,
   numberOf,
   readMarker,
   syncFile,
@@ -148,7 +149,7 @@ function connect(work: OpenStoreOptions, marked: CommitMarkerContent | undefined
     if (isNew && marked !== undefined) throw lost('empty', work.path);
     if (!isThere) database.exec(`PRAGMA page_size = ${PAGE_BYTES}`);
     database.exec(`${DURABLE}; PRAGMA wal_autocheckpoint = 0; PRAGMA cache_size = -${CACHE_KIB}`);
-    database.exec('PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON');
+    database.exec(`${NO_TEMPORARY_FILES}; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON`);
     database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
     if (isNew) create(database, work.store);
     if (work.maxPages !== undefined) database.exec(`PRAGMA max_page_count = ${work.maxPages}`);

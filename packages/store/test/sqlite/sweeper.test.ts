@@ -4,13 +4,19 @@ import type { ChunkTable } from '../../src/sqlite/snapshot-table.ts';
 import type { LogTable } from '../../src/sqlite/writing/log-table.ts';
 import { Sweeper } from '../../src/sqlite/writing/sweeper.ts';
 
+/** Size of a block that exceeds the minimum size of a step. */
+const LARGE = 100_000;
+
 /** Runs a step over logs with one old block each, and returns the logs that it has swept. */
 function step(sweeper: Sweeper, failing?: number): number[] {
   const swept: number[] = [];
   const find = (log: number) => {
     if (log === failing) throw new Error('the disk has failed');
     swept.push(log);
-    return { table: { sweep: () => 1 } as unknown as LogTable, record: { kept: { offset: 1 } } as LogRecord };
+    return {
+      table: { sweep: () => [LARGE] } as unknown as LogTable,
+      record: { kept: { offset: 1 } } as LogRecord,
+    };
   };
   sweeper.step({ find, drop: expect.unreachable as () => void });
   return swept.sort();
@@ -30,9 +36,9 @@ it.each([
 
 it('a step grows only with the blocks that were appended while old ones waited', () => {
   const counts: number[] = [];
-  const sweep = (_: number, count: number): number => {
+  const sweep = (_: number, count: number): number[] => {
     counts.push(count);
-    return count;
+    return Array(count).fill(LARGE);
   };
   const found = { table: { sweep } as LogTable, record: { kept: { offset: 1 } } as LogRecord };
   const sweeper = new Sweeper({} as ChunkTable);
@@ -42,6 +48,19 @@ it('a step grows only with the blocks that were appended while old ones waited',
   sweeper.noteAppended(500);
   sweeper.step({ find: () => found, drop: () => {} });
   expect(counts).toEqual([32, 1_000]);
+});
+
+it('a step removes about a thousand tiny blocks', () => {
+  let removed = 0;
+  const sweep = (_: number, count: number): number[] => {
+    removed += count;
+    return Array(count).fill(10);
+  };
+  const found = { table: { sweep } as LogTable, record: { kept: { offset: 1 } } as LogRecord };
+  const sweeper = new Sweeper({} as ChunkTable);
+  sweeper.addLog(1);
+  sweeper.step({ find: () => found, drop: () => {} });
+  expect(removed).toBe(1_152);
 });
 
 it('replaced snapshots and logs are both removed while more of each keep arriving', () => {
@@ -73,7 +92,7 @@ it('a step drops up to 16 removed logs', () => {
   for (let log = 0; log < 200; log++) sweeper.addLog(log);
   sweeper.noteAppended(100);
   const found = {
-    table: { sweep: () => 0 } as unknown as LogTable,
+    table: { sweep: () => [] } as unknown as LogTable,
     record: { isRemoved: true } as LogRecord,
   };
   const dropped: number[] = [];

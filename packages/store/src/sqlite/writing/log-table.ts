@@ -45,7 +45,7 @@ export class LogTable {
       `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first > ? ORDER BY first LIMIT 1`,
     );
     this.#sweep = database.prepare(`DELETE FROM ${table} WHERE first IN
-      (SELECT first FROM ${table} WHERE first < ? ORDER BY first LIMIT ?)`);
+      (SELECT first FROM ${table} WHERE first < ? ORDER BY first LIMIT ?) RETURNING size`);
   }
 
   static create(database: DatabaseSync, log: number): void {
@@ -124,8 +124,8 @@ export class LogTable {
     }
   }
 
-  /** Removes up to `count` blocks that begin below an offset. Returns their number. */
-  sweep(below: number, count: number): number {
-    return Number(this.#sweep.run(below, count).changes);
+  /** Removes up to `count` blocks that begin below an offset. Returns their sizes in bytes. */
+  sweep(below: number, count: number): number[] {
+    return this.#sweep.all(below, count).map(({ size }) => Number(size));
   }
 }

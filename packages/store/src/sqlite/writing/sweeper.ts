@@ -6,6 +6,10 @@ import type { LogTable } from './log-table.ts';
 
 /** Minimum number of blocks to remove in one step. */
 const STEP_BLOCKS_MIN = 32;
+/** Minimum size of the blocks to remove in one step. Each step is a transaction, which writes several pages. */
+const STEP_BYTES_MIN = 64 * 1024;
+/** Approximate size of a row without its block. */
+const ROW_BYTES = 48;
 /** Maximum number of logs in one step. Each changes at least one page. */
 const STEP_LOGS_MAX = 16;
 /** Size of the snapshots after which a step begins no further one. */
@@ -90,13 +94,12 @@ export class Sweeper {
   }
 
   #sweepLogs({ find, drop }: SweptLogs): void {
-    let left = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
+    const left = { blocks: Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep), bytes: STEP_BYTES_MIN };
     this.#appendedSinceStep = 0;
     for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
       this.#lastLogs.push(log);
       const { table, record } = find(log);
-      left -= table.sweep(record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, left);
-      if (left === 0) return;
+      if (!sweepLog(table, record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, left)) return;
       this.#logs.delete(log);
       if (record.isRemoved) drop(log);
     }
@@ -110,4 +113,16 @@ export class Sweeper {
       if (leftBytes <= 0) return;
     }
   }
+}
+
+/** Removes blocks below an offset until `left` has neither blocks nor bytes. Returns whether the log has no more such blocks. */
+function sweepLog(table: LogTable, below: number, left: { blocks: number; bytes: number }): boolean {
+  while (left.blocks > 0 || left.bytes > 0) {
+    const count = left.blocks > 0 ? left.blocks : STEP_BLOCKS_MIN;
+    const sizes = table.sweep(below, count);
+    left.blocks -= sizes.length;
+    for (const size of sizes) left.bytes -= ROW_BYTES + size;
+    if (sizes.length < count) return true;
+  }
+  return false;
 }

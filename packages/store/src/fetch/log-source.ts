@@ -12,13 +12,11 @@ import { bytesOf, endOf } from './offsets.ts';
 import type { Progress } from './pace.ts';
 import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
-import type { Replicas } from './replicas.ts';
+import { CONFIRMED_MS, type Replicas } from './replicas.ts';
 import { ask, codeOf, isTooMany, receive, withLink } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
 import { type FollowPlan, type Plan, planNext, type Situation, shouldLeave } from './source-selection.ts';
 
-/** Time for which the answers of all replicas confirm further gaps, in ms. A mirror that lags may receive the data later. */
-const CONFIRMED_MS = 1_000;
 /** Maximum size of the data that is received twice to keep a link. */
 const OVERLAP_BYTES_MAX = 1024 * 1024;
 
@@ -154,7 +152,7 @@ export class LogSource {
       case 'wait':
         return await this.#wait(plan.why, nextInMs, signal, () => this.#stillWaits(plan.why));
       default:
-        return await this.#giveUp(signal);
+        return await this.#giveUp(plan, signal);
     }
   }
 
@@ -182,13 +180,15 @@ export class LogSource {
   }
 
   /** Handles missing data. It is only reported if it is still missing after all replicas were asked again. */
-  async #giveUp(signal: AbortSignal): Promise<void> {
+  async #giveUp({ kind }: Plan, signal: AbortSignal): Promise<void> {
     const { replicas, identity } = this.#options;
     this.#overload = undefined;
     this.#why = 'requesting missing data from all peers';
     this.#missingSinceMs ??= this.#options.scope.runtime.now();
+    const isConfirmed =
+      kind === 'over' && this.#hasReachedEnd && replicas.hasConfirmedEnds(identity.producer);
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
-    if (this.#busy === undefined) await replicas.refresh({ signal });
+    if (this.#busy === undefined && !isConfirmed) await replicas.refresh({ signal });
     if (this.#from === identity.producer && this.#detour.beginsAfterAnswer(this.#missingSinceMs)) return;
     const busy = this.#busy;
     if (!replicas.hasAskedAll(this.#missingSinceMs) || busy !== undefined) {

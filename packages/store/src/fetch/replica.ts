@@ -63,6 +63,8 @@ export class LogReplica {
   readonly peer: PeerId;
   /** Monotonic time of its first answer, in ms. Negative infinity until then. */
   firstAnswerAtMs: number = Number.NEGATIVE_INFINITY;
+  /** Monotonic time since which its answers have named the same log as its own, in ms. */
+  ownLogSinceMs: number = Number.POSITIVE_INFINITY;
   readonly #options: LogReplicaOptions;
   readonly #backoff: Backoff;
   readonly #refusals: Refusals;
@@ -187,6 +189,7 @@ export class LogReplica {
       const offers = await this.#ask(link, signal);
       const isRoutine =
         this.#state === 'answered' && token === this.#done && areOfSameLogs(offers, this.#offers);
+      if (ownLogOf(offers) !== ownLogOf(this.#offers)) this.ownLogSinceMs = this.#options.scope.runtime.now();
       this.#offers = offers;
       if (!Number.isFinite(this.firstAnswerAtMs)) this.firstAnswerAtMs = this.#options.scope.runtime.now();
       this.#state = 'answered';
@@ -326,4 +329,9 @@ function causeOf(error: Error, isReached: boolean): 'full' | 'slow' | 'refused' 
   if (code === StoreCode.Timeout || (isReached && isLate)) return 'slow';
   const end = error instanceof LinkEndedError ? error.end : undefined;
   return end?.kind === 'closed' && end.by === 'remote' && code >= 40_000 ? 'refused' : 'other';
+}
+
+/** Returns the log that the replica with these offers writes. */
+export function ownLogOf(offers: readonly LogOffer[]): LogOffer['log'] | undefined {
+  return offers.find(({ isOwn }) => isOwn)?.log;
 }

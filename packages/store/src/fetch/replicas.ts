@@ -13,12 +13,14 @@ import {
 import type { Epoch, Sequence } from '@mosaik/streams';
 import { keyOf } from '../log/log-key.ts';
 import type { LogOffer } from '../wire/messages.ts';
-import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
+import { ATTEMPTS_BEFORE_ABSENT, LogReplica, ownLogOf } from './replica.ts';
 import type { Reach } from './requests.ts';
 
 /** Number of replicas up to which each answer is reported at once. Otherwise a regular one waits 1 ms for each replica. */
 const FEW_REPLICAS = 16;
 const DELAY_MS_MAX = 500;
+/** Time for which the answers of all replicas confirm further gaps and ends of logs, in ms. A mirror that lags may receive the data later. */
+export const CONFIRMED_MS = 1_000;
 
 export interface ReplicasOptions {
   readonly scope: Scope;
@@ -65,6 +67,8 @@ export class Replicas {
   #soon: Timer | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
+  /** When all replicas were last asked together, and until when their answers are recent. */
+  #refreshed = { askedAtMs: Number.NEGATIVE_INFINITY, untilMs: Number.NEGATIVE_INFINITY };
   /** Whether this node has just started, and expects further replicas with the catalog. */
   #isJoining = false;
   /** Peers whose first ticket check is pending. They count as replicas that have not answered. */
@@ -175,9 +179,9 @@ export class Replicas {
       return { kind: this.#options.discovery.catalog.get(producer) === undefined ? 'gone' : 'absent' };
     if (replica.state === 'unanswered' && !replica.isUnreachable) return { kind: 'unanswered' };
     if (replica.state !== 'answered') return { kind: 'absent' };
-    const own = replica.offers.find(({ isOwn }) => isOwn);
+    const own = ownLogOf(replica.offers);
     if (own === undefined) return { kind: 'absent' };
-    return own.log === log ? { kind: 'writes' } : { kind: 'writesAnother', present: own.log };
+    return own === log ? { kind: 'writes' } : { kind: 'writesAnother', present: own };
   }
 
   /**
@@ -190,14 +194,27 @@ export class Replicas {
     );
   }
 
+  /**
+   * Whether the offers show where all earlier logs of a producer end: all replicas were asked recently, and after it had begun its current log.
+   * Asking again at the end of each log would list n logs n times.
+   */
+  hasConfirmedEnds(producer: PeerId): boolean {
+    const { askedAtMs, untilMs } = this.#refreshed;
+    const sinceMs = this.#replicas.get(producer)?.ownLogSinceMs ?? Number.POSITIVE_INFINITY;
+    return askedAtMs > sinceMs && this.#options.scope.runtime.now() < untilMs;
+  }
+
   /** Asks all replicas again, or only one. Resolves when each has answered, failed or disconnected. */
   async refresh(options: WaitOptions, only?: PeerId): Promise<void> {
+    const { runtime } = this.#options.scope;
+    const askedAtMs = runtime.now();
     const asked = this.all
       .filter(({ peer }) => peer === (only ?? peer))
       .map((replica) => [replica, replica.refreshOffer()] as const);
     const isDone = ([replica, token]: readonly [LogReplica, number]): boolean =>
       replica.done >= token || this.#replicas.get(replica.peer) !== replica;
     await this.changes.until(() => asked.every(isDone), options);
+    if (only === undefined) this.#refreshed = { askedAtMs, untilMs: runtime.now() + CONFIRMED_MS };
     // A new replica may have the missing data.
     if (this.#isEvaluationDue) this.#evaluate();
   }

@@ -1,7 +1,8 @@
 import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Replicas } from '../../src/fetch/replicas.ts';
 import { type Cursor, memory } from '../../src/index.ts';
 import { dataIn, inWorld, restart, startNodes, takeToMark, takeUntil } from '../support/cluster.ts';
 
@@ -88,4 +89,25 @@ it('a cursor keeps the newest 4,096 ended logs, and older ones that a replica ha
     await node.streams.producer(Numbers).send(1);
     await takeUntil(replay, ({ type }) => type === 'datum');
     expect(replay.cursor.positions.slice(0, -1)).toEqual([offered, ...ended.slice(-4_096)]);
+  }));
+
+it('a replay does not list all logs again at the end of each large earlier log of a producer', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    onTestFinished(setLogSink(() => {}));
+    const Pages = stream<Uint8Array>('pages');
+    const { reader, mirror, ...nodes } = await startNodes(world, 'reader', 'mirror', 'producer');
+    const copy = await mirror.store.retain(Pages, { storage: memory(), mirror: true });
+    const count = 12;
+    for (let logs = 1; logs <= count; logs++) {
+      await using _retained = await nodes.producer.store.retain(Pages, { storage: memory() });
+      await using producer = nodes.producer.streams.producer(Pages);
+      await producer.send(new Uint8Array(300_000).fill(logs));
+      await world.until(() => copy.logs.filter(({ extent }) => extent.next === 1).length === logs);
+    }
+    await nodes.producer.store.retain(Pages, { storage: memory() });
+    await world.sleep(10_000);
+    using listings = vi.spyOn(Replicas.prototype, 'refresh');
+    const pages = dataIn(await takeToMark(reader.store.replay(Pages)));
+    expect(pages.map(([first]) => first)).toEqual(Array.from({ length: count }, (_, index) => index + 1));
+    expect(listings.mock.calls.length).toBeLessThan(count / 2);
   }));

@@ -11,8 +11,11 @@ it('a hedge that times out without a handler does not report the running call as
   await world.run(async () => {
     const calls: CallOutput[] = [];
     const output = { onResponse: vi.fn(), onError: vi.fn() };
-    const start = (own: CallOutput) =>
-      ({ handler: calls.push(own) === 1 ? 'slow' : undefined, cancel: () => {} }) as unknown as PendingCall;
+    const start = (own: CallOutput) => {
+      const isFirst = calls.push(own) === 1;
+      if (isFirst) own.onHandler?.();
+      return { handler: isFirst ? 'slow' : undefined, cancel: () => {} } as unknown as PendingCall;
+    };
     new HedgedCall({ runtime: world.runtime, delay: new HedgeDelay(10), start, output }).start();
     await world.until(() => calls.length === 2);
     calls[1]?.onError(new CallError('ERR_CALL_TIMEOUT', 'no capacity', 'notStarted'));

@@ -5,6 +5,8 @@ import type { CallRoute } from './route.ts';
 
 /** Receives the result of a call. */
 export interface CallOutput {
+  /** The call has chosen a handler. */
+  readonly onHandler?: () => void;
   /** A response arrived. The payload is undefined if only the end of the responses arrived. */
   readonly onResponse: (payload: Uint8Array | undefined, isLast: boolean) => void;
   /** The call has ended with an error. A promise is an error that the function declares. */

@@ -35,22 +35,18 @@ export class HedgedCall {
 
   start(): void {
     this.#start(undefined);
-    this.#hedgeLater();
   }
 
-  #hedgeLater(waitMs?: number): void {
-    const { runtime, delay } = this.#options;
-    if (!this.#isOver) this.#timer = runtime.setTimer(waitMs ?? delay.minMs, () => this.#hedge());
+  #hedgeLater(waitMs: number): void {
+    if (!this.#isOver) this.#timer = this.#options.runtime.setTimer(waitMs, () => this.#hedge());
   }
 
   #hedge(): void {
-    const slow = this.#calls[0]?.handler;
     const leftMs = this.#options.delay.ms - this.#spentMs;
     try {
-      if (slow === undefined) this.#hedgeLater();
       // The delay may shrink again, so the call checks it whenever its age has doubled.
-      else if (leftMs >= 1) this.#hedgeLater(Math.min(leftMs, this.#spentMs));
-      else this.#start(slow);
+      if (leftMs >= 1) this.#hedgeLater(Math.min(leftMs, this.#spentMs));
+      else this.#start(this.#calls[0]?.handler);
     } catch {
       // This node has too many pending calls. The first call continues.
       this.#pending--;
@@ -63,6 +59,10 @@ export class HedgedCall {
       if (except === undefined) this.#options.delay.answered(this.#spentMs);
     };
     const output: CallOutput = {
+      // Thousands of calls may wait for a handler to restart, so they have no timer until then.
+      onHandler: () => {
+        if (this.#timer === undefined) this.#hedgeLater(this.#options.delay.minMs);
+      },
       onResponse: (payload, isLast) => {
         answered();
         this.#end(() => this.#options.output.onResponse(payload, isLast));

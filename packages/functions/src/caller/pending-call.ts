@@ -260,6 +260,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #send(handler: PeerInfo): void {
     const { route, request, trace } = this.#options;
     this.#handler = handler;
+    this.#options.output.onHandler?.();
     const multiplexer = route.linkTo(handler.peer);
     const hasRoom = multiplexer.sent.hasRoom(route.functionId, this.#requestBytes);
     // A failed handler would otherwise collect all calls that the others refuse.

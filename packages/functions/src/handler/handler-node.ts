@@ -11,6 +11,7 @@ import {
   shortId,
   startSpan,
   TokenBuckets,
+  TurnBudget,
   toError,
 } from '@mosaik/primitives';
 import { safeCall } from '@mosaik/streams';
@@ -159,8 +160,9 @@ export class HandlerNode extends Closable implements Handler {
     for (const waiting of this.#unchecked.values())
       for (const received of waiting.values())
         if (received !== undefined) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
-    for (let call = this.#queue.take(() => true); call !== undefined; call = this.#queue.take(() => true))
-      this.#drop(call, FunctionCode.Closing, 'the handler is closing');
+    await new TurnBudget(scope.runtime).forEach(this.#queue.inOrder, (call) => {
+      if (this.#queue.delete(call)) this.#drop(call, FunctionCode.Closing, 'the handler is closing');
+    });
     if (this.#running > 0) {
       await new Promise<void>((resolve) => {
         this.#onIdle = resolve;
@@ -253,7 +255,7 @@ export class HandlerNode extends Closable implements Handler {
     counts.running--;
     if (this.#running === 0) this.#onIdle?.();
     this.#queue.ended(call);
-    if (this.#queue.size === 0) return;
+    if (this.#queue.size === 0 || this.isClosing) return;
     const next = this.#queue.take(this.#mayRun);
     if (next === undefined) return;
     this.#relief.onStarted();

@@ -1,5 +1,5 @@
 import { type PeerId, uniqueId } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { CountsByCaller } from '../../src/handler/caller-counts.ts';
 import { fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -142,6 +142,20 @@ describe('hedgeAfterMs', () => {
       await Promise.all(calls);
       expect(world.now - startedAt).toBeLessThan(500);
       expect(runs).toBeLessThan(1.1 * calls.length);
+    });
+  });
+
+  it('sets no timers while a call waits for its first handler, and hedges it later', async () => {
+    await inWorld({ seed: 4 }, async (world) => {
+      const { caller, slow, fast } = await startNodes(world, 'caller', 'slow', 'fast');
+      using timers = vi.spyOn(caller.host.runtime, 'setTimer');
+      const value = caller.functions.caller(Read, { hedgeAfterMs: 17 })('key');
+      await world.sleep(3_000);
+      expect(timers.mock.calls.filter(([delayMs]) => delayMs === 17)).toEqual([]);
+      slow.functions.handler(Read, () => new Promise(() => {}));
+      await world.until(() => slow.functions.handlers[0]?.stats.running === 1);
+      fast.functions.handler(Read, (key) => key);
+      expect(await value).toBe('key');
     });
   });
 

@@ -5,6 +5,7 @@ import {
   InvalidArgumentError,
   jitter,
   MosaikError,
+  type Runtime,
   requireFinished,
   requireInteger,
   sleep,
@@ -16,8 +17,10 @@ import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, Repla
 const DEFAULT_MAX_RECORDS = 64;
 /** Number of successful transactions after which batches that had to shrink are doubled again. */
 const TRANSACTIONS_BEFORE_GROWTH = 64;
-/** Average wait after another process has applied the same records, in ms. Each further attempt opens a replay, which may fetch megabytes. */
-const STANDBY_MS = 1_000;
+/** Average interval at which a standby checks whether another process still advances the cursor, in ms. */
+const STANDBY_CHECK_MS = 500;
+/** Number of checks after which a standby opens a replay anyway. It may reach logs that the other process cannot read. */
+const STANDBY_CHECKS_MAX = 30;
 /** Number of logs from which the cursor is a considerable part of a command. */
 const MANY_LOGS = 500;
 
@@ -64,7 +67,7 @@ export async function processOnce<Out, Parts extends ProgressParts>(
   try {
     while (signal?.aborted !== true) {
       const end = await applyReplay(processing);
-      if (end === 'overtaken') await sleep(runtime, jitter(runtime, STANDBY_MS), { signal });
+      if (end === 'overtaken') await standBy(runtime, processing);
     }
   } catch (thrown) {
     // An aborted transaction may still take effect. Its position is then stored, too.
@@ -122,6 +125,20 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
     break;
   }
   return 'ended';
+}
+
+/** Waits for at least two checks, and then while another process advances the cursor. Each new replay opens all logs, and may fetch megabytes. */
+async function standBy(
+  runtime: Runtime,
+  { progress, signal }: Pick<Processing<unknown>, 'progress' | 'signal'>,
+): Promise<void> {
+  let seen: unknown;
+  for (let checks = 0; checks < STANDBY_CHECKS_MAX; checks++) {
+    await sleep(runtime, jitter(runtime, STANDBY_CHECK_MS), { signal });
+    const version = progress.cursor.entry()?.version;
+    if (version === seen) return;
+    seen = version;
+  }
 }
 
 function tooLargeError({ positions }: Cursor, cause: MosaikError): MosaikError {

@@ -1,0 +1,56 @@
+import type { ReplayFrom } from '@mosaik/store';
+import { createWorld, type World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { type Cursor, cell, memory, Network, processOnce, space, stream } from '../src/index.ts';
+
+const Numbers = stream<number>('numbers');
+const Totals = space('totals', { count: cell<number>('count'), cursor: cell<Cursor>('cursor') });
+
+/** Starts a process that counts five datums a second, and a second one that stands by. */
+async function withStandby(world: World) {
+  const node = await Network.create('demo', { transport: world.host('node').transport() });
+  await node.store.retain(Numbers, { storage: memory() });
+  const totals = await node.collections.open(Totals, { consensus: { founders: 1 } });
+  const producer = node.streams.producer(Numbers);
+  const start = () => {
+    const process = { replays: 0, stop: new AbortController() };
+    const replay = (from: ReplayFrom) => {
+      process.replays++;
+      return node.store.replay(Numbers, { from });
+    };
+    void processOnce(replay, totals, (_, { count }) => count.set((count.get() ?? 0) + 1), {
+      signal: process.stop.signal,
+    });
+    return process;
+  };
+  const sendFor = async (durationMs: number): Promise<void> => {
+    for (let sent = 0; sent < durationMs / 200; sent++) {
+      await producer.send(1);
+      await world.sleep(200);
+    }
+  };
+  const active = start();
+  await sendFor(1_000);
+  return { totals, active, standby: start(), sendFor };
+}
+
+it('a standby of processOnce opens a replay only every 15 s while another process advances the cursor', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const { totals, active, standby, sendFor } = await withStandby(world);
+    await sendFor(40_000);
+    expect(totals.count.get()).toBe(205);
+    expect(active.replays + standby.replays).toBe(4);
+  });
+});
+
+it('a standby of processOnce takes over within about a second', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const { totals, active, sendFor } = await withStandby(world);
+    await sendFor(5_000);
+    active.stop.abort();
+    await sendFor(1_200);
+    expect(totals.count.get()).toBe(36);
+  });
+});

@@ -1,14 +1,26 @@
 import {
+  AbortedError,
+  abortable,
+  InFlightSet,
   InvalidArgumentError,
+  onAbort,
   requireWaitOptions,
   throwIfAborted,
+  toError,
   type WaitOptions,
-  waitFor,
 } from '@mosaik/primitives';
 import { GroupOverloadedError } from './errors.ts';
 import type { Consistency, Queried } from './group.ts';
 import type { Components } from './member/incarnation/log-incarnation.ts';
 import type { Member } from './member/member.ts';
+
+/** Number of waiting queries that the groups of a node answer or reject in one turn of the event loop. Their promises take about 10 µs each. */
+export const QUERIES_PER_TURN = 1_024;
+
+interface Request extends WaitOptions {
+  readonly query: unknown;
+  readonly consistency: Consistency;
+}
 
 /** Answers the queries of a member. Those that have waited together are spread over several turns of the event loop. */
 export class Queries {
@@ -18,11 +30,16 @@ export class Queries {
   readonly #end: () => Error | undefined;
   /** Number of strong queries that are not answered yet. */
   #strong = 0;
+  /** Rejects each strong query that waits for the leader. */
+  readonly #unconfirmed = new InFlightSet<(errorOf: () => Error) => void>();
+  /** Resolves when the last query that waits for a later turn may continue. Only the first one waits with those of other groups. */
+  readonly #lines: Record<Consistency, Promise<void> | undefined> = { weak: undefined, strong: undefined };
 
   constructor(member: Member, requireOpen: () => void, end: () => Error | undefined) {
     this.#end = end;
     this.#member = member;
     this.#requireOpen = requireOpen;
+    member.changes.subscribe(() => this.#rejectIfClosed());
   }
 
   async run(query: unknown, consistency: Consistency, options: WaitOptions = {}): Promise<Queried<unknown>> {
@@ -30,17 +47,16 @@ export class Queries {
     if (consistency !== 'weak' && consistency !== 'strong')
       throw new InvalidArgumentError('consistency', 'must be "weak" or "strong"', consistency);
     requireWaitOptions(options);
+    const { signal } = options;
+    throwIfAborted(signal, `a ${consistency} query`);
     const { startup, works, settings } = this.#member;
     if (consistency === 'weak') {
-      if (startup.isReadable && works?.applier.isMidEntry === false) {
-        const answer = this.#evaluate(works.applier, query);
-        // A loop of weak queries would otherwise never let other events run.
-        return this.#member.options.querying.pause?.then(() => answer) ?? answer;
-      }
+      const hasTime = this.#member.options.querying.pause === undefined;
+      if (hasTime && startup.isReadable && works?.applier.isMidEntry === false)
+        return this.#evaluate(works.applier, query);
       return await this.#answerAfter(
         () => this.#until('this member has a state to show', () => startup.isReadable, options),
-        query,
-        options,
+        { query, consistency, signal },
       );
     }
     if (this.#strong >= settings.maxPendingCommands)
@@ -49,46 +65,44 @@ export class Queries {
       );
     this.#strong++;
     try {
-      return await this.#answerAfter(() => this.#untilFresh(options), query, options);
+      return await this.#answerAfter(() => this.#untilFresh(signal), { query, consistency, signal });
     } finally {
       this.#strong--;
     }
   }
 
   /** A later state of the same log is as good as the one for which `ready` has waited. That of a replaced log may be older. */
-  async #answerAfter(
-    ready: () => Promise<void>,
-    query: unknown,
-    options: WaitOptions,
-  ): Promise<Queried<unknown>> {
+  async #answerAfter(ready: () => Promise<void>, request: Request): Promise<Queried<unknown>> {
     while (true) {
       await ready();
       const { works } = this.#member;
-      const answer = works && (await this.#answer(works, query, options));
+      const answer = works && (await this.#answer(works, request));
       if (answer !== undefined) return answer;
       this.#requireOpen();
     }
   }
 
   /** Answers between two entries, in a turn that has time left. Returns undefined if the log is replaced before that. */
-  async #answer(
-    { applier, replica }: Components,
-    query: unknown,
-    options: WaitOptions,
-  ): Promise<Queried<unknown> | undefined> {
+  async #answer({ applier, replica }: Components, request: Request): Promise<Queried<unknown> | undefined> {
     const member = this.#member;
     const { querying } = member.options;
     const isCurrent = (): boolean => member.works?.applier === applier;
+    const { query, signal } = request;
     let waits = 0;
+    let hasTurn = querying.spendItems() === undefined;
     try {
       while (isCurrent()) {
         if (applier.isMidEntry) {
           waits++;
           replica.waitingQueries++;
-          await this.#until('an entry is applied', () => !(isCurrent() && applier.isMidEntry), options);
-        } else if (querying.pause !== undefined) await querying.pause;
-        else return this.#evaluate(applier, query);
-        throwIfAborted(options.signal, 'a query');
+          await this.#until('an entry is applied', () => !(isCurrent() && applier.isMidEntry), { signal });
+          hasTurn = querying.pause === undefined;
+        } else if (hasTurn) return this.#evaluate(applier, query);
+        else {
+          await this.#untilTurn(request);
+          hasTurn = true;
+        }
+        throwIfAborted(signal, 'a query');
         // The state of a failed member must not be used.
         const end = this.#end();
         if (end !== undefined) throw end;
@@ -107,24 +121,48 @@ export class Queries {
     return queried;
   }
 
-  #untilFresh({ signal }: WaitOptions): Promise<void> {
-    const { reads, changes } = this.#member;
-    return waitFor<void>('a strong query', signal, (resolve, reject) => {
-      const read = reads.begin(resolve);
-      const unsubscribe = changes.subscribe(() => {
-        try {
-          this.#requireOpen();
-        } catch (thrown) {
-          reject(thrown as Error);
-        }
-      });
-      // The read is requested at the end of this turn of the event loop, together with all others that begin in it.
-      this.#member.works?.replica.poke();
-      return () => {
-        unsubscribe();
+  /** Waits in order, so that a turn wakes only the queries that it answers. Groups take turns, and so do weak and strong queries. */
+  #untilTurn({ consistency, signal }: Request): Promise<void> {
+    const { querying } = this.#member.options;
+    const turn = this.#lines[consistency]?.then(() => querying.admit()) ?? querying.admit();
+    this.#lines[consistency] = turn;
+    return abortable(turn, 'a query', { signal });
+  }
+
+  #untilFresh(signal: AbortSignal | undefined): Promise<void> {
+    const { reads, works, options } = this.#member;
+    throwIfAborted(signal, 'a strong query');
+    return new Promise((resolve, reject) => {
+      const end = (): void => {
+        this.#unconfirmed.delete(fail);
+        ignoreSignal();
         read.cancel();
       };
+      // Thousands of queries may fail together, and creating their errors takes most of the time.
+      const fail = (errorOf: () => Error): void => {
+        end();
+        void options.querying.admit().then(() => reject(options.querying.measure(errorOf)));
+      };
+      const read = reads.begin(() => {
+        end();
+        resolve();
+      });
+      const ignoreSignal = onAbort(signal, () =>
+        fail(() => new AbortedError('a strong query was aborted', { cause: signal?.reason })),
+      );
+      this.#unconfirmed.add(fail);
+      // The read is requested at the end of this turn of the event loop, together with all others that begin in it.
+      works?.replica.poke();
     });
+  }
+
+  #rejectIfClosed(): void {
+    if (this.#unconfirmed.size === 0) return;
+    try {
+      this.#requireOpen();
+    } catch (thrown) {
+      for (const fail of [...this.#unconfirmed]) fail(() => toError(thrown));
+    }
   }
 
   #until(description: string, check: () => boolean, options: WaitOptions): Promise<void> {

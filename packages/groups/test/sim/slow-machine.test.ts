@@ -1,7 +1,7 @@
-import { cborCodec, yieldNow } from '@mosaik/primitives';
-import { machine } from '@mosaik/state-machine';
-import { type World, workPerTurn } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { cborCodec, type MosaikError, TurnBudget, yieldNow } from '@mosaik/primitives';
+import { machine, register } from '@mosaik/state-machine';
+import { countPerTurn, type World, workPerTurn } from '@mosaik/testing';
+import { describe, expect, it, vi } from 'vitest';
 import { createGroups } from '../../src/groups.ts';
 import { inWorld, startBase } from '../support/world.ts';
 import { isFormed, leaderOf, startNode } from './cluster.ts';
@@ -41,7 +41,7 @@ async function startSlowGroup(world: World, { isDecodingSlow = false } = {}) {
     while (progress[kind] === 0) await yieldNow(host.runtime);
     expect(progress[kind]).toBeLessThan(ones.length);
   };
-  return { group, work, progress, untilBegun };
+  return { group, groups, work, progress, untilBegun };
 }
 
 describe('an entry with many slow commands', () => {
@@ -118,6 +118,73 @@ it('a loop of slow weak queries lets other events run', () =>
     for (const _ of ones) await group.query(null, 'weak');
     expect(work.max).toBeLessThan(30);
   }));
+
+it('concurrent loops of slow weak queries let other events run', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group, work } = await startSlowGroup(world);
+    const loop = async (): Promise<void> => {
+      for (const _ of [1, 2, 3]) await group.query(null, 'weak');
+    };
+    await Promise.all(ones.map(loop));
+    expect(work.max).toBeLessThan(30);
+  }));
+
+describe('a backlog of slow strong queries', () => {
+  it('is not examined again in each turn', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group } = await startSlowGroup(world);
+      using checks = vi.spyOn(TurnBudget.prototype, 'pause', 'get');
+      await Promise.all(ones.map(() => group.query(null, 'strong')));
+      expect(checks.mock.calls.length).toBeLessThan(4 * ones.length);
+    }));
+
+  it('delays neither weak queries nor the queries of other groups until its end', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, groups, progress, untilBegun } = await startSlowGroup(world);
+      const options = { machine: register(), consensus: { founders: 1 }, waitUntilCaughtUp: true };
+      const other = await groups.join({ key: 'other', ...options });
+      const backlog = Promise.all(ones.map(() => group.query(null, 'strong')));
+      await untilBegun('queries');
+      await Promise.all([group.query(null, 'weak'), other.query(null as never, 'strong')]);
+      expect(progress.queries).toBeLessThan(ones.length / 4);
+      await backlog;
+    }));
+
+  it('does not delay the abort of its last query', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, progress, untilBegun } = await startSlowGroup(world);
+      const abort = new AbortController();
+      const backlog = Promise.all(ones.slice(1).map(() => group.query(null, 'strong')));
+      const last = group.query(null, 'strong', { signal: abort.signal });
+      await untilBegun('queries');
+      abort.abort();
+      await expect(last).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+      expect(progress.queries).toBeLessThan(ones.length / 4);
+      await backlog;
+    }));
+});
+
+it.for([
+  ['their signal is aborted', 'ERR_ABORTED'],
+  ['the group is closed', 'ERR_GROUP_CLOSED'],
+])('thousands of strong queries without a leader are rejected over several turns when %s', ([, code]) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('member');
+    const groups = createGroups(await startBase(host, []));
+    const group = await groups.join({ key: 'alone', machine: register(), consensus: { founders: 3 } });
+    const [abort, rejections] = [new AbortController(), countPerTurn(host.runtime)];
+    const queries = Array.from({ length: 4_000 }, () =>
+      group.query(null as never, 'strong', { signal: abort.signal }).catch((error: MosaikError) => {
+        rejections.count();
+        return error.code;
+      }),
+    );
+    if (code === 'ERR_ABORTED') abort.abort();
+    else await group.close();
+    expect(new Set(await Promise.all(queries))).toEqual(new Set([code]));
+    expect(rejections.max).toBeLessThan(queries.length / 2);
+  }),
+);
 
 describe('a member that applies commands more slowly than the others', () => {
   /** Lets a fast member write one entry after the other, which is full if the slow member leads. Returns the group of the slow member. */

@@ -140,7 +140,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
     });
     const member: BondedMember = { group: seen, isPolled, channel, bonds, refusals };
     this.#members.set(group.id, member);
-    this.#review.schedule();
+    this.#review.onJoined();
     return {
       group: group.id,
       channel,

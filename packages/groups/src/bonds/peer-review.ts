@@ -85,6 +85,8 @@ export class PeerReview {
   readonly #running = new Map<PeerReview | BondConnection, boolean>();
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #items = 0;
+  /** The large entries that offer no group of this node, by their version. A hint changes `others` without a new version. */
+  #unrelated = new WeakMap<PeerInfo['version'], PeerInfo['others']>();
 
   constructor(options: PeerReviewOptions) {
     this.#options = options;
@@ -106,6 +108,12 @@ export class PeerReview {
     if (scope.isClosing || (this.#next !== undefined && this.#next.atMs <= atMs)) return;
     this.#next?.timer.cancel();
     this.#next = { atMs, timer: scope.after(delayMs, () => this.#run()) };
+  }
+
+  /** Must be called when this node has joined a group. */
+  onJoined(): void {
+    this.#unrelated = new WeakMap();
+    this.schedule();
   }
 
   #run(): void {
@@ -222,11 +230,18 @@ export class PeerReview {
 
   /** Whether a peer may be a member of a group that it advertises, and that meets a condition. */
   *#hasGroup(peer: PeerInfo, holds: (member: BondedMember) => boolean): Sliced<boolean> {
+    const unrelated = this.#unrelated;
+    if (unrelated.get(peer.version) === peer.others) return false;
+    let isRelated = false;
     for (const id of this.#idsFor(peer)) {
       const member = this.#options.members.get(id);
-      if (member !== undefined && mayBond(member, peer) && holds(member)) return true;
+      if (member !== undefined && peer.offers(id)) {
+        if (mayBond(member, peer) && holds(member)) return true;
+        isRelated = true;
+      }
       if (this.#endsStep()) yield;
     }
+    if (!isRelated && !peer.listsAllOffers) unrelated.set(peer.version, peer.others);
     return false;
   }
 

@@ -72,3 +72,21 @@ it('a peer loses access within a second of its last check, also if a review take
     await world.until(() => delaysMs.length === COUNT - 1);
     expect(Math.max(...delaysMs)).toBeLessThan(1_000);
   }));
+
+it('a review does not search an unchanged large entry again, until this node joins a group', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [node, other, third] = (await startNodes(world, 3)) as [Node, Node, Node];
+    for (let index = 0; index < COUNT; index++) {
+      node.join(`own ${index}`);
+      other.join(`foreign ${index}`);
+    }
+    await world.sleep(5_000);
+    const foreign = node.discovery.catalog.get(other.peer);
+    expect(foreign?.listsAllOffers).toBe(false);
+    using searches = vi.spyOn(Object.getPrototypeOf(foreign), 'offers');
+    third.discovery.addTags('changed');
+    await world.sleep(1_000);
+    expect(searches.mock.calls.length).toBeLessThan(COUNT);
+    const joined = [node.join('foreign 0'), other.join('own 0')];
+    await world.until(() => joined.every(({ handle }) => handle.bonds.size === 1), { withinMs: 1_000 });
+  }));

@@ -69,13 +69,35 @@ export interface HoldersRecord {
 
 /** What one peer has. A single key is stored without a map, which would take 184 bytes. */
 class KnownPeer {
-  addresses: readonly Address[];
+  #addresses: readonly Address[];
   #held: Map<string, HeldClaim> | HeldClaim = new Map();
   /** The key of `#held`, if that is not a map. */
   #onlyKey = '';
+  /** The result of {@link describe}. Each new group changes few peers, and encoding the keys of all would pause the event loop. */
+  #text: string | undefined;
 
   constructor(addresses: readonly Address[]) {
-    this.addresses = addresses;
+    this.#addresses = addresses;
+  }
+
+  get addresses(): readonly Address[] {
+    return this.#addresses;
+  }
+
+  set addresses(addresses: readonly Address[]) {
+    this.#addresses = addresses;
+    this.#text = undefined;
+  }
+
+  /** Returns the JSON text of this peer in a record, or an empty string if it has no keys to store. */
+  describe(peer: PeerId): string {
+    if (this.#text !== undefined) return this.#text;
+    const held = [...this.keys]
+      .filter(([key]) => key !== ORIGIN)
+      .map(([key, { isDurable, isGranted, atMs }]) => [key, isDurable, isGranted ? atMs : 0] as const);
+    const stored: HoldersRecord['peers'][number] = [peer, this.#addresses, held];
+    this.#text = held.length === 0 ? '' : JSON.stringify(stored);
+    return this.#text;
   }
 
   /** What the peer has, by the prefix of its key. Change it only with {@link replace}. */
@@ -90,6 +112,7 @@ class KnownPeer {
     keys.delete(key);
     if (holding !== undefined) keys.set(key, holding);
     this.#held = keys;
+    this.#text = undefined;
     if (keys.size === 1) for (const only of keys) [this.#onlyKey, this.#held] = only;
     return before;
   }
@@ -147,18 +170,10 @@ export class Holders {
     return origins.sort((a, b) => a.startedAtMs - b.startedAtMs || (a.peer < b.peer ? -1 : 1));
   }
 
-  /** Returns the data to store for {@link restore}. It does not include the origins. */
-  describe(by: PeerId): HoldersRecord {
-    const peers = Array.from(this.#peers, ([peer, { addresses, keys }]) => {
-      const held = [...keys].filter(([key]) => key !== ORIGIN);
-      return [
-        peer,
-        addresses,
-        held.map(([key, { isDurable, isGranted, atMs }]) => [key, isDurable, isGranted ? atMs : 0] as const),
-      ] as const;
-    });
-    const record = { by, peers: peers.filter(([, , held]) => held.length > 0) };
-    return this.#hasForgotten ? { ...record, hasForgotten: true } : record;
+  /** Returns the JSON text of {@link HoldersRecord.peers}. It does not include the origins. */
+  describe(): string {
+    const peers = Array.from(this.#peers, ([peer, known]) => known.describe(peer));
+    return `[${peers.filter((text) => text !== '').join()}]`;
   }
 
   /**

@@ -137,7 +137,8 @@ export class Recorder {
 
   #text(): string {
     const { holders, self } = this.#options;
-    const stored: StoredRecord = { ...holders.describe(self), isComplete: this.isComplete };
-    return JSON.stringify(stored);
+    const { hasForgotten } = holders;
+    const head: Omit<StoredRecord, 'peers'> = { by: self, hasForgotten, isComplete: this.isComplete };
+    return `${JSON.stringify(head).slice(0, -1)},"peers":${holders.describe()}}`;
   }
 }

@@ -1,6 +1,7 @@
 import type { PeerId, UniqueId } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
-import { Holders, MISSING_DISK } from '../../src/claims/holders.ts';
+import type { Address } from '@mosaik/transport';
+import { describe, expect, it, vi } from 'vitest';
+import { Holders, type HoldersRecord, MISSING_DISK } from '../../src/claims/holders.ts';
 import { Recorder } from '../../src/claims/record.ts';
 import { prefixesOf } from '../../src/entry/id-prefixes.ts';
 import type { PeerEntry } from '../../src/entry/peer-entry.ts';
@@ -23,8 +24,29 @@ function entryWith(
 }
 
 function countOf(holders: Holders): number {
-  return holders.describe(peerId('self')).peers.reduce((sum, [, , keys]) => sum + keys.length, 0);
+  return peersIn(holders).reduce((sum, [, , keys]) => sum + keys.length, 0);
 }
+
+function peersIn(holders: Holders): HoldersRecord['peers'] {
+  return JSON.parse(holders.describe());
+}
+
+it('encodes only the peers that have changed since the last record', () => {
+  const holders = new Holders(() => true);
+  const [first, second] = [peerId('first'), peerId('second')];
+  for (const peer of [first, second]) holders.announced(entryWith(peer, { from: 1, count: 2 }));
+  holders.describe();
+  // Keys on disk stay recorded, so this entry changes only the addresses.
+  const addresses = ['sim://moved' as Address];
+  holders.announced(entryOf(second, { start: 1, update: 3 }, { addresses }));
+  using encodings = vi.spyOn(JSON, 'stringify');
+  const peers = peersIn(holders);
+  expect(encodings).toHaveBeenCalledTimes(1);
+  expect(peers).toMatchObject([
+    [first, expect.anything(), { length: 2 }],
+    [second, addresses, { length: 2 }],
+  ]);
+});
 
 it('records the keys of a peer while their number rises and falls', () => {
   const holders = new Holders(() => true);

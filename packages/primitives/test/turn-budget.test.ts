@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import { systemRuntime } from '../src/runtime/system.ts';
 import { ITEMS_PER_TURN, inTurns, TurnBudget } from '../src/runtime/turn-budget.ts';
-import { PACED } from '../src/runtime/wait.ts';
+import { PACED, yieldNow } from '../src/runtime/wait.ts';
 import { manualRuntime, settle } from './manual-runtime.ts';
 
 const items = Array.from({ length: 2 * ITEMS_PER_TURN + 1 }, (_, index) => index);
@@ -115,4 +116,14 @@ describe('inTurns', () => {
     await Promise.all([expect(done).rejects.toThrow('failed'), runtime.advance(0)]);
     expect(handled).toEqual(items);
   });
+});
+
+it('spendInTurn pauses only if a single turn reaches the limit', async () => {
+  const budget = new TurnBudget(systemRuntime, 4);
+  const spend = (count: number) => Array.from({ length: count }, () => budget.spendInTurn() !== undefined);
+  for (let turn = 0; turn < 5; turn++) {
+    expect(spend(3)).toEqual([false, false, false]);
+    await yieldNow(systemRuntime);
+  }
+  expect(spend(5)).toEqual([false, false, false, true, true]);
 });

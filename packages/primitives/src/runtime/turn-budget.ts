@@ -19,6 +19,7 @@ export class TurnBudget {
   #items = 0;
   #spentMs = 0;
   #pause: Promise<void> | undefined;
+  #renewal: Promise<void> | undefined;
   #lastAdmission: Promise<void> = Promise.resolve();
 
   /** @param yieldOptions Pass `PACED` if a node can have any number of such budgets. */
@@ -37,6 +38,18 @@ export class TurnBudget {
   spendItems(count = 1): Promise<void> | undefined {
     this.#items += count;
     return this.#items < this.#maxItems ? this.#pause : this.#beginPause();
+  }
+
+  /**
+   * Like {@link spendItems} for one item, but begins to count again in each turn. A steady flow below the limit then never pauses, which would cost it
+   * a whole turn of a busy event loop.
+   */
+  spendInTurn(): Promise<void> | undefined {
+    this.#renewal ??= yieldNow(this.#runtime).then(() => {
+      this.#renewal = undefined;
+      this.#items = 0;
+    });
+    return this.spendItems();
   }
 
   /** Counts the duration of work, and returns {@link pause}. */

@@ -72,7 +72,7 @@ export class Attempt<Data, Result> {
     this.#timeout?.cancel();
     onEnded(this.#labelOf(outcome), (writer.runtime.now() - startedAtMs) / 1_000);
     if (outcome === undefined) return;
-    if (ends.spendItems() !== undefined) await ends.admit();
+    if (ends.spendInTurn() !== undefined) await ends.admit();
     await this.#record(outcome);
   }
 

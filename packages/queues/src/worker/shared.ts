@@ -19,8 +19,8 @@ export interface SharedByWorkers {
 }
 
 const STARTS_PER_TURN = 128;
-/** At least as many as start, so that outcomes do not accumulate. */
-const ENDS_PER_TURN = STARTS_PER_TURN;
+/** More than start, so that outcomes do not accumulate. A failure takes about 80 µs. */
+const ENDS_PER_TURN = 2 * STARTS_PER_TURN;
 const COMMANDS_PER_TURN = 64;
 /** Assigning a job takes about 10 µs. */
 const ASSIGNED_JOBS_PER_TURN = 500;

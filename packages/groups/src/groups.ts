@@ -46,7 +46,6 @@ import {
   JOIN_OPTIONS,
   type JoinOptions,
 } from './options.ts';
-import { QUERIES_PER_TURN } from './queries.ts';
 import { Ticker, type Ticking } from './ticker.ts';
 import { admission, memberRules, ticketTerms, writerRules } from './tickets.ts';
 
@@ -195,7 +194,7 @@ class GroupsNode implements Groups {
     this.#ticker = new Ticker(this.#scope, tickMs);
     this.#joins = new TurnBudget(transport.runtime, JOINS_PER_TURN);
     this.#applying = new TurnBudget(transport.runtime, OUTPUTS_PER_YIELD);
-    this.#querying = new TurnBudget(transport.runtime, QUERIES_PER_TURN);
+    this.#querying = new TurnBudget(transport.runtime);
     this.#leaves = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
   }
 

@@ -5,6 +5,7 @@ import {
   InvalidArgumentError,
   onAbort,
   requireWaitOptions,
+  TurnBudget,
   throwIfAborted,
   toError,
   type WaitOptions,
@@ -14,8 +15,8 @@ import type { Consistency, Queried } from './group.ts';
 import type { Components } from './member/incarnation/log-incarnation.ts';
 import type { Member } from './member/member.ts';
 
-/** Number of waiting queries that the groups of a node answer or reject in one turn of the event loop. Their promises take about 10 µs each. */
-export const QUERIES_PER_TURN = 1_024;
+/** Number of strong queries that are rejected in one turn of the event loop. Each takes about 15 µs. */
+const REJECTIONS_PER_TURN = 1_024;
 
 interface Request extends WaitOptions {
   readonly query: unknown;
@@ -30,6 +31,9 @@ export class Queries {
   readonly #end: () => Error | undefined;
   /** Number of strong queries that are not answered yet. */
   #strong = 0;
+  /** Number of these that only wait for their rejection. They do not count towards the limit. */
+  #failed = 0;
+  readonly #rejections: TurnBudget;
   /** Rejects each strong query that waits for the leader. */
   readonly #unconfirmed = new InFlightSet<(errorOf: () => Error) => void>();
   /** Resolves when the last query that waits for a later turn may continue. Only the first one waits with those of other groups. */
@@ -39,6 +43,7 @@ export class Queries {
     this.#end = end;
     this.#member = member;
     this.#requireOpen = requireOpen;
+    this.#rejections = new TurnBudget(member.runtime, REJECTIONS_PER_TURN);
     member.changes.subscribe(() => this.#rejectIfClosed());
   }
 
@@ -51,18 +56,20 @@ export class Queries {
     throwIfAborted(signal, `a ${consistency} query`);
     const { startup, works, settings } = this.#member;
     if (consistency === 'weak') {
-      const hasTime = this.#member.options.querying.pause === undefined;
-      if (hasTime && startup.isReadable && works?.applier.isMidEntry === false)
-        return this.#evaluate(works.applier, query);
+      if (startup.isReadable && works?.applier.isMidEntry === false) {
+        const answer = this.#evaluate(works.applier, query);
+        // Loops of weak queries would otherwise never let other events run.
+        const hasTime = this.#member.options.querying.pause === undefined;
+        return hasTime ? answer : this.#untilTurn('weak').then(() => answer);
+      }
       return await this.#answerAfter(
         () => this.#until('this member has a state to show', () => startup.isReadable, options),
         { query, consistency, signal },
       );
     }
-    if (this.#strong >= settings.maxPendingCommands)
-      throw new GroupOverloadedError(
-        `${this.#strong} strong queries are already pending (maxPendingCommands)`,
-      );
+    const pending = this.#strong - this.#failed;
+    if (pending >= settings.maxPendingCommands)
+      throw new GroupOverloadedError(`${pending} strong queries are already pending (maxPendingCommands)`);
     this.#strong++;
     try {
       return await this.#answerAfter(() => this.#untilFresh(signal), { query, consistency, signal });
@@ -87,20 +94,21 @@ export class Queries {
     const member = this.#member;
     const { querying } = member.options;
     const isCurrent = (): boolean => member.works?.applier === applier;
-    const { query, signal } = request;
+    const { query, consistency, signal } = request;
     let waits = 0;
-    let hasTurn = querying.spendItems() === undefined;
+    // A query that has passed its line keeps its place if another one takes the rest of the turn.
+    let isFirst = false;
     try {
       while (isCurrent()) {
         if (applier.isMidEntry) {
           waits++;
           replica.waitingQueries++;
           await this.#until('an entry is applied', () => !(isCurrent() && applier.isMidEntry), { signal });
-          hasTurn = querying.pause === undefined;
-        } else if (hasTurn) return this.#evaluate(applier, query);
+          isFirst = false;
+        } else if (querying.pause === undefined) return this.#evaluate(applier, query);
         else {
-          await this.#untilTurn(request);
-          hasTurn = true;
+          await abortable(isFirst ? querying.pause : this.#untilTurn(consistency), 'a query', { signal });
+          isFirst = true;
         }
         throwIfAborted(signal, 'a query');
         // The state of a failed member must not be used.
@@ -122,15 +130,15 @@ export class Queries {
   }
 
   /** Waits in order, so that a turn wakes only the queries that it answers. Groups take turns, and so do weak and strong queries. */
-  #untilTurn({ consistency, signal }: Request): Promise<void> {
+  #untilTurn(consistency: Consistency): Promise<void> {
     const { querying } = this.#member.options;
     const turn = this.#lines[consistency]?.then(() => querying.admit()) ?? querying.admit();
     this.#lines[consistency] = turn;
-    return abortable(turn, 'a query', { signal });
+    return turn;
   }
 
   #untilFresh(signal: AbortSignal | undefined): Promise<void> {
-    const { reads, works, options } = this.#member;
+    const { reads, works } = this.#member;
     throwIfAborted(signal, 'a strong query');
     return new Promise((resolve, reject) => {
       const end = (): void => {
@@ -141,7 +149,11 @@ export class Queries {
       // Thousands of queries may fail together, and creating their errors takes most of the time.
       const fail = (errorOf: () => Error): void => {
         end();
-        void options.querying.admit().then(() => reject(options.querying.measure(errorOf)));
+        this.#failed++;
+        void this.#rejections.admit().then(() => {
+          this.#failed--;
+          reject(errorOf());
+        });
       };
       const read = reads.begin(() => {
         end();

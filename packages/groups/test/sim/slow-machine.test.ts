@@ -1,4 +1,4 @@
-import { cborCodec, type MosaikError, TurnBudget, yieldNow } from '@mosaik/primitives';
+import { cborCodec, inTurns, type MosaikError, TurnBudget, yieldNow } from '@mosaik/primitives';
 import { machine, register } from '@mosaik/state-machine';
 import { countPerTurn, type World, workPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
@@ -41,7 +41,7 @@ async function startSlowGroup(world: World, { isDecodingSlow = false } = {}) {
     while (progress[kind] === 0) await yieldNow(host.runtime);
     expect(progress[kind]).toBeLessThan(ones.length);
   };
-  return { group, groups, work, progress, untilBegun };
+  return { group, groups, runtime: host.runtime, work, progress, untilBegun };
 }
 
 describe('an entry with many slow commands', () => {
@@ -121,12 +121,33 @@ it('a loop of slow weak queries lets other events run', () =>
 
 it('concurrent loops of slow weak queries let other events run', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const { group, work } = await startSlowGroup(world);
+    const { group, work, runtime } = await startSlowGroup(world);
     const loop = async (): Promise<void> => {
-      for (const _ of [1, 2, 3]) await group.query(null, 'weak');
+      for (const _ of ones.slice(0, 10)) await group.query(null, 'weak');
     };
-    await Promise.all(ones.map(loop));
+    // The loops begin in different turns, because the first query of each runs at once.
+    await inTurns(runtime, ones, loop, { perTurn: 8 });
     expect(work.max).toBeLessThan(30);
+  }));
+
+it('slow weak queries that precede the closing of their group are answered', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group } = await startSlowGroup(world);
+    const [answers] = await Promise.all([
+      Promise.all(ones.map(() => group.query(null, 'weak'))),
+      group.close(),
+    ]);
+    expect(answers).toHaveLength(ones.length);
+  }));
+
+it('aborted strong queries make room for new ones at once', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group } = await startSlowGroup(world);
+    const abort = new AbortController();
+    const aborted = Promise.allSettled(ones.map(() => group.query(null, 'strong', { signal: abort.signal })));
+    abort.abort();
+    expect(await group.query(null, 'strong')).toMatchObject({ result: 0 });
+    expect(await aborted).toMatchObject(ones.map(() => ({ status: 'rejected' })));
   }));
 
 describe('a backlog of slow strong queries', () => {

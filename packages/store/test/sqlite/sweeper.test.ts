@@ -1,7 +1,9 @@
+import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
+import { blockTable } from '../../src/sqlite/block-row.ts';
 import type { LogRecord } from '../../src/sqlite/records.ts';
 import type { ChunkTable } from '../../src/sqlite/snapshot-table.ts';
-import type { LogTable } from '../../src/sqlite/writing/log-table.ts';
+import { LogTable } from '../../src/sqlite/writing/log-table.ts';
 import { Sweeper } from '../../src/sqlite/writing/sweeper.ts';
 
 /** Size of a block that exceeds the minimum size of a step. */
@@ -98,4 +100,11 @@ it('a step drops up to 16 removed logs', () => {
   const dropped: number[] = [];
   sweeper.step({ find: () => found, drop: (log) => dropped.push(log) });
   expect(dropped).toHaveLength(16);
+});
+
+it('a block is removed although its stored size is damaged', () => {
+  using database = new DatabaseSync(':memory:');
+  LogTable.create(database, 1);
+  database.exec(`INSERT INTO ${blockTable(1)} VALUES (0, 1, 0, 0, 1 << 60, 0, 0, x'00')`);
+  expect(new LogTable(database, 1).sweep(1, 32)).toHaveLength(1);
 });

@@ -44,8 +44,9 @@ export class LogTable {
     this.#headAfter = database.prepare(
       `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first > ? ORDER BY first LIMIT 1`,
     );
+    // A damaged size must not stop the removal of its row.
     this.#sweep = database.prepare(`DELETE FROM ${table} WHERE first IN
-      (SELECT first FROM ${table} WHERE first < ? ORDER BY first LIMIT ?) RETURNING size`);
+      (SELECT first FROM ${table} WHERE first < ? ORDER BY first LIMIT ?) RETURNING max(CAST(size AS REAL), 0) AS size`);
   }
 
   static create(database: DatabaseSync, log: number): void {

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { diskSpaceAt, numberOf } from '@mosaik/sqlite';
+import { diskSpaceAt, NO_TEMPORARY_FILES, numberOf } from '@mosaik/sqlite';
 
 /** Less free space is not worth a copy of the log, which would soon need the space again. */
 const FREE_BYTES_MIN = 16 * 1024 ** 2;
@@ -21,10 +21,12 @@ export function shrink(database: DatabaseSync, path: string): void {
   if (usedBytes > USED_BYTES_MAX || freeBytes < Math.max(FREE_BYTES_MIN, FREE_RATIO_MIN * usedBytes)) return;
   if (diskSpaceAt(path).freeBytes < COPIES * usedBytes) return;
   try {
-    database.exec('VACUUM');
+    // The copy may not fit into the memory of a small container.
+    database.exec('PRAGMA temp_store = FILE; VACUUM');
   } catch {
     // The log also works in the large file, for example if there is no room for the temporary one.
   }
+  database.exec(NO_TEMPORARY_FILES);
   // This also frees the write-ahead log after a failure.
   database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
 }

@@ -135,6 +135,7 @@ async function standBy(
   let seen: unknown;
   for (let checks = 0; checks < STANDBY_CHECKS_MAX; checks++) {
     await sleep(runtime, jitter(runtime, STANDBY_CHECK_MS), { signal });
+    if (progress.why().code === 'closed') return;
     const version = progress.cursor.entry()?.version;
     if (version === seen) return;
     seen = version;

@@ -105,5 +105,11 @@ export function describe(error: Error): string {
     (resultCodeOf(error) & 0xff) === SQLITE_READONLY ||
     (code !== undefined && REFUSED.has(code));
   if (!isRefused) return error.message;
-  return `the file cannot be opened (${error.message}). Its folder must exist, and this user must be able to write to both`;
+  const remedy = 'Its folder must exist, and this user must be able to write to both';
+  // SQLite does not report why the system has refused a file.
+  const limits =
+    resultCodeOf(error) === SQLITE_CANTOPEN
+      ? '. Also check the limit of open files (ulimit -n), and the free inodes'
+      : '';
+  return `the file cannot be opened (${error.message}). ${remedy}${limits}`;
 }

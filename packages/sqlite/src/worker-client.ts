@@ -5,6 +5,9 @@ import { InFlightMap, toError, UnsupportedRuntimeError } from '@mosaik/primitive
 import { describe, type SqliteFailure } from './failure.ts';
 import type { Reply, RequestMessage, WorkerRequest } from './worker-server.ts';
 
+const RAISE_THREADS =
+  'Raise the limit of threads (ulimit -u, TasksMax of systemd, or the PID limit of the container)';
+
 interface PendingRequest<V, F> {
   resolve(value: V): void;
   reject(error: Error): void;
@@ -29,7 +32,8 @@ export function programBeside(importMetaUrl: string, path: string): URL {
 
 /** A worker thread that processes operations of type W and returns results of type V or failures of type F. */
 export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFailure> {
-  readonly #worker: Worker;
+  /** Undefined if the thread could not start. */
+  readonly #worker: Worker | undefined;
   readonly #waiting = new InFlightMap<number, PendingRequest<V, F>>();
   #outbox: WorkerRequest<W>[] = [];
   #transfers: ArrayBuffer[] = [];
@@ -42,8 +46,15 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
       throw new UnsupportedRuntimeError(
         'storage in SQLite needs the module node:sqlite, which this runtime does not have. Use Node 26 or newer, or storage in memory',
       );
-    // Do not inherit the flags of the process: those for its own input (`--input-type`) make a worker with a file fail.
-    this.#worker = new Worker(program, { name, execArgv: [] });
+    try {
+      // Do not inherit the flags of the process: those for its own input (`--input-type`) make a worker with a file fail.
+      this.#worker = new Worker(program, { name, execArgv: [] });
+    } catch (thrown) {
+      const { code, message }: Error & { code?: string } = toError(thrown);
+      if (code !== 'ERR_WORKER_INIT_FAILED') throw thrown;
+      this.#end(`no thread can be started (${message}). ${RAISE_THREADS}`);
+      return;
+    }
     // `node --watch` and modules that users preload into all threads post messages of their own, which are not lists of replies.
     this.#worker.on('message', (message: unknown) => {
       if (Array.isArray(message)) this.#settle(message as readonly Reply<V, F>[]);
@@ -63,7 +74,7 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
     if (this.#failure !== undefined) return Promise.reject(toError(this.#failure));
     const id = ++this.#lastId;
     const { promise, resolve, reject } = Promise.withResolvers<V>();
-    if (this.#waiting.size === 0) this.#worker.ref();
+    if (this.#waiting.size === 0) this.#worker?.ref();
     this.#waiting.set(id, { resolve, reject, toError });
     if (this.#outbox.length === 0) queueMicrotask(() => this.#flush());
     this.#outbox.push({ id, work });
@@ -73,14 +84,14 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
 
   /** Ends the thread. Pending operations fail. */
   async end(): Promise<void> {
-    await this.#worker.terminate();
+    await this.#worker?.terminate();
   }
 
   #flush(): void {
     const [requests, transfers] = [this.#outbox, this.#transfers];
     this.#outbox = [];
     this.#transfers = [];
-    this.#worker.postMessage(new Set(requests) satisfies RequestMessage<W>, transfers);
+    this.#worker?.postMessage(new Set(requests) satisfies RequestMessage<W>, transfers);
   }
 
   #settle(replies: readonly Reply<V, F>[]): void {
@@ -90,7 +101,7 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
       if ('value' in reply) waiting?.resolve(reply.value);
       else waiting?.reject(waiting.toError(reply.failure));
     }
-    if (this.#waiting.size === 0) this.#worker.unref();
+    if (this.#waiting.size === 0) this.#worker?.unref();
   }
 
   #end(detail: string): void {

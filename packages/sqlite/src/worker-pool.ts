@@ -58,6 +58,8 @@ export class WorkerPool<W, V, F extends { readonly kind: string } = SqliteFailur
       client: new WorkerClient(this.#program, this.#name),
       databases: new Map(),
     };
+    // At the limit of threads, the database shares an existing worker.
+    if (worker.client.hasFailed && least !== undefined) return least;
     this.#workers.push(worker);
     return worker;
   }

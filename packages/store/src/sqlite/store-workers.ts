@@ -170,8 +170,8 @@ export class StoreWorkers {
   #startReader(): ReturnType<typeof readers.acquire> {
     if (this.#reader !== undefined && !this.#reader.client.hasFailed) return this.#reader;
     this.#reader = readers.acquire();
-    // If the thread dies, the following requests fail, too.
-    this.read('open', this.#path).catch(() => {});
+    // If the thread dies or could not start, the following requests fail, too.
+    if (!this.#reader.client.hasFailed) this.read('open', this.#path).catch(() => {});
     return this.#reader;
   }
 

@@ -35,6 +35,5 @@ it('a store removes old blocks without temporary files, which a container may no
   }
   await store.close();
   writeFileSync(join(folder, 'end'), '');
-  const [, firstFile] = (await changes.next()).value;
-  expect(firstFile).toBe('end');
+  expect((await changes.next()).value).toEqual([expect.any(String), 'end']);
 });

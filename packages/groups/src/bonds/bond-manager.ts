@@ -21,7 +21,7 @@ import { BondConnections } from './connections.ts';
 import { Dialer } from './dialer.ts';
 import { type BondOptions, type BondSettings, bondSettings } from './options.ts';
 import { PeerRecords } from './peer-records.ts';
-import { type BondedMember, PeerReview, REVIEW_MS, type RefusedJoin } from './peer-review.ts';
+import { type BondedMember, DIAL_REVIEW_MS, PeerReview, REVIEW_MS, type RefusedJoin } from './peer-review.ts';
 import { bondProtocol } from './protocol.ts';
 import { safeCallbacks } from './safe-callbacks.ts';
 
@@ -78,7 +78,10 @@ export class BondManager implements ConnectionHost<BondConnection> {
       transport,
       settings,
       isVoter,
-      onLink: (link) => this.#onDialled(link),
+      onDialled: (link) => {
+        this.#review.schedule(DIAL_REVIEW_MS);
+        if (link !== undefined) this.#onDialled(link);
+      },
     });
     this.#review = new PeerReview({
       scope,

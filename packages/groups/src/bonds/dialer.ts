@@ -28,7 +28,8 @@ interface DialsOptions {
   readonly settings: BondSettings;
   /** Whether a node votes in a group of this one. Connections of voters do not wait for others. */
   readonly isVoter: (peer: PeerId) => boolean;
-  readonly onLink: (link: Link<Uint8Array>) => void;
+  /** Is called when a dial has ended, with its link if it has succeeded. */
+  readonly onDialled: (link: Link<Uint8Array> | undefined) => void;
 }
 
 /** Opens links to peers. Failed attempts are repeated with backoff for as long as the peer is wanted. */
@@ -47,6 +48,12 @@ export class Dialer {
     const { runtime } = this.#options.scope;
     const ordered = peers.length > CONNECTING_MAX ? sample(runtime, peers, peers.length) : peers;
     for (const peer of ordered) this.#dialIfDue(peer, runtime.now());
+  }
+
+  /** Returns the monotonic time of the next attempt for a wanted peer. It is infinite during a dial. */
+  dueAtMs(peer: PeerId): number {
+    const attempts = this.#attempts.get(peer);
+    return attempts?.isDialling === true ? Number.POSITIVE_INFINITY : (attempts?.dueAtMs ?? 0);
   }
 
   /** The failures of the peer's former process do not count. */
@@ -93,14 +100,13 @@ export class Dialer {
   }
 
   async #dial(peer: PeerId, attempts: Attempts, signal: AbortSignal): Promise<void> {
-    const { transport, onLink } = this.#options;
+    const { transport, onDialled } = this.#options;
     const startMs = transport.runtime.now();
     // A failed attempt is repeated later. Discovery removes peers that are permanently unavailable.
     const link = await transport.open(peer, bondProtocol, { signal }).catch(() => undefined);
     attempts.isDialling = false;
     this.#connecting.delete(peer);
-    if (link === undefined) return;
-    this.#isSlow = transport.runtime.now() - startMs > SLOW_DIAL_MS;
-    onLink(link);
+    if (link !== undefined) this.#isSlow = transport.runtime.now() - startMs > SLOW_DIAL_MS;
+    onDialled(link);
   }
 }

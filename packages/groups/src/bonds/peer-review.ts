@@ -24,8 +24,8 @@ import type { SafeGroup } from './safe-callbacks.ts';
 export const REVIEW_MS = 900;
 /** Interval between reviews while no join is due and no group is polled, in ms. They are a fallback in case a change was missed. */
 const RARE_REVIEW_MS = 15_000;
-/** Interval between reviews while a wanted peer has no connection, in ms. They repeat the dials that are due. */
-const DIAL_REVIEW_MS = 125;
+/** Shortest interval between reviews while a wanted peer has no connection, in ms. They repeat the dials that are due. */
+export const DIAL_REVIEW_MS = 125;
 /** Changes of the catalog within this time are handled in one review, in ms. */
 const REVIEW_AFTER_MS = 10;
 /** Number of groups that are joined with a peer before a pause of {@link REVIEW_AFTER_MS}. Each needs a proof. */
@@ -193,11 +193,15 @@ export class PeerReview {
     }
     this.#protected.update(wanted, (peer) => connections.has(peer));
     entries.reportIfChanged(connections.inForce);
-    if (isIncomplete) this.schedule(DIAL_REVIEW_MS);
-    if (isIncomplete || this.isIdle) return;
+    if (this.isIdle) return;
     // The interval counts from the start, because a review takes longer on a busy event loop.
-    const dueMs = startMs + (yield* this.#delayMs(startMs));
-    this.schedule(Math.max(dueMs - scope.runtime.now(), REVIEW_AFTER_MS));
+    const dueMs = startMs + (isIncomplete ? REVIEW_MS : yield* this.#delayMs(startMs));
+    // A peer may be unreachable for days, so the reviews follow the backoff of its dials.
+    const nextMs = missing.reduce(
+      (least, peer) => Math.min(least, linked.has(peer) ? 0 : dials.dueAtMs(peer)),
+      dueMs,
+    );
+    this.schedule(Math.max(nextMs - scope.runtime.now(), isIncomplete ? DIAL_REVIEW_MS : REVIEW_AFTER_MS));
   }
 
   *#delayMs(nowMs: number): Sliced<number> {

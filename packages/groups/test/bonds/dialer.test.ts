@@ -27,7 +27,7 @@ async function withDialer({ dialMs = 100, voter = '' }, test: (fixture: Fixture)
     };
     const transport = { runtime, local: { peerId: SELF }, open } as unknown as Transport;
     const isVoter = (peer: PeerId): boolean => peer === voter;
-    const dialer = new Dialer({ scope, transport, settings: bondSettings(), isVoter, onLink: () => {} });
+    const dialer = new Dialer({ scope, transport, settings: bondSettings(), isVoter, onDialled: () => {} });
     const dial: Fixture['dial'] = (peers = PEERS) => {
       dialer.want(peers);
       return dialled.splice(0);

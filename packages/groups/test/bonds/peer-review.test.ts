@@ -1,6 +1,7 @@
 import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
+import { Dialer } from '../../src/bonds/dialer.ts';
 import { inWorld } from '../support/world.ts';
 import { type Member, type Node, startNodes } from './members.ts';
 
@@ -89,4 +90,19 @@ it('a review does not search an unchanged large entry again, until this node joi
     expect(searches.mock.calls.length).toBeLessThan(COUNT);
     const joined = [node.join('foreign 0'), other.join('own 0')];
     await world.until(() => joined.every(({ handle }) => handle.bonds.size === 1), { withinMs: 1_000 });
+  }));
+
+it('an unreachable member causes at most three reviews a second, and is bonded soon after the fault', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [hub, node, other] = (await startNodes(world, 3)) as [Node, Node, Node];
+    await world.until(() => [hub, node, other].every(({ discovery }) => discovery.catalog.size === 2));
+    const cut = world.faults.partition([node.host], [other.host]);
+    const members = [node.join('group'), other.join('group')];
+    await world.sleep(60_000);
+    using reviews = vi.spyOn(Dialer.prototype, 'want');
+    await world.sleep(30_000);
+    expect(reviews.mock.calls.filter(([peers]) => peers.length > 0).length / members.length).toBeLessThan(90);
+    expect(members.map(({ handle }) => handle.bonds.size)).toEqual([0, 0]);
+    cut.heal();
+    await world.until(() => members.every(({ handle }) => handle.bonds.size === 1), { withinMs: 20_000 });
   }));

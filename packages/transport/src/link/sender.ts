@@ -45,7 +45,7 @@ export class LinkSender {
   #isTurnPending = false;
   #flushedAtMs = Number.NEGATIVE_INFINITY;
   #framesThisTurn = 0;
-  #onEmpty: (() => void)[] = [];
+  #onEmpty = new Set<() => void>();
   messages = 0;
   bytes = 0;
   frames = 0;
@@ -91,12 +91,10 @@ export class LinkSender {
           this.#outbox.bytes === 0 && this.#waiting.size === 0 && !this.#channel?.isWaitingForTurn;
         if (isEmpty && !this.#hasDropped) resolve();
         else if (this.#end) reject(new LinkEndedError(this.#end));
-        else this.#onEmpty.push(check);
+        else this.#onEmpty.add(check);
       };
       check();
-      return () => {
-        this.#onEmpty = this.#onEmpty.filter((other) => other !== check);
-      };
+      return () => this.#onEmpty.delete(check);
     });
   }
 
@@ -105,7 +103,7 @@ export class LinkSender {
     this.#fail(end);
     this.#outbox.appendRecord(record);
     // It runs before pending flushes, because it passes a waiting frame to the connection.
-    this.#onEmpty.unshift(onSent);
+    this.#onEmpty = new Set([onSent, ...this.#onEmpty]);
     this.#schedule();
   }
 
@@ -219,7 +217,8 @@ export class LinkSender {
 
   #reportEmpty(): void {
     const listeners = this.#onEmpty;
-    this.#onEmpty = [];
+    if (listeners.size === 0) return;
+    this.#onEmpty = new Set();
     for (const listener of listeners) listener();
   }
 }

@@ -24,6 +24,8 @@ type OwnWork = { readonly log: number } & LogWork;
 
 /** A full disk is tried again after this time, in ms. */
 const RETRY_MS = 1_000;
+/** Smaller buffers are copied, because the time of a message grows with the square of the number of its transferred buffers. */
+const TRANSFERRED_BYTES_MIN = 1_024;
 
 const logs = new Map<number, LogDatabase>();
 /** Requests that wait because the disk of their log is full. To the group, this is the same as a slow disk. */
@@ -146,6 +148,8 @@ function buffersOf(reply: LogReply): ArrayBuffer[] {
   if (!('value' in reply) || !Array.isArray(reply.value)) return [];
   const chunks = reply.value as readonly Uint8Array<ArrayBuffer>[];
   return chunks
-    .filter(({ buffer, byteLength }) => buffer.byteLength === byteLength)
+    .filter(
+      ({ buffer, byteLength }) => buffer.byteLength === byteLength && byteLength >= TRANSFERRED_BYTES_MIN,
+    )
     .map(({ buffer }) => buffer);
 }

@@ -263,7 +263,6 @@ describe('processOnce', () => {
         /to deeply equal/,
       );
     },
-    60_000,
   );
 });
 

@@ -25,7 +25,7 @@ describe('a collection on nodes that crash and are cut off', () => {
   it('can be checked after several lost writes to a list that is read much later', async () => {
     const { operations, answered } = await runSwarm(subjects['list']!, { seed: 616_020_533 });
     expect(answered).toBeGreaterThan(operations / 2);
-  }, 60_000);
+  });
 
   it('becomes equal everywhere if an aborted write is applied after the last operation', async () => {
     await eachSeed({ count: 5, long: 50 }, (seed) =>

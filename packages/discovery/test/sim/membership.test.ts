@@ -20,7 +20,7 @@ async function expectExpelled(world: World, former: Node, members: readonly Node
 }
 
 describe('a network with an authority', () => {
-  it('certifies roles, also of nodes that are not connected', { timeout: 60_000 }, async () => {
+  it('certifies roles, also of nodes that are not connected', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const network = new PassNetwork(world, 8);
       await network.startAll();
@@ -34,9 +34,7 @@ describe('a network with an authority', () => {
     });
   });
 
-  it('has no peer in its catalog whose entry shows a pass that the authority has not signed', {
-    timeout: 60_000,
-  }, async () => {
+  it('has no peer in its catalog whose entry shows a pass that the authority has not signed', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const network = new PassNetwork(world, 4);
       await network.startAll();
@@ -62,26 +60,23 @@ describe('a network with an authority', () => {
     });
   });
 
-  it(
-    'is not flooded with dials by a revoked node, which returns with a new pass',
-    { tags: 'slow', timeout: 60_000 },
-    () =>
-      inWorld({ seed: 1 }, async (world) => {
-        const network = new PassNetwork(world, 40);
-        await network.startAll();
-        await world.sleep(10_000);
-        const [former, first] = network.nodes as [Node, Node];
-        using open = vi.spyOn(former.transport, 'open');
-        await first.discovery.revoke(await network.revocation(former));
-        await world.sleep(15_000);
-        expect(open.mock.calls.length).toBeLessThan(15 * network.nodes.length);
-        expect(former.discovery.catalog.size).toBe(0);
-        await former.transport.membership.renew(await network.pass(former.transport, []));
-        await network.untilKnown(network.nodes);
-      }),
+  it('is not flooded with dials by a revoked node, which returns with a new pass', { tags: 'slow' }, () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const network = new PassNetwork(world, 40);
+      await network.startAll();
+      await world.sleep(10_000);
+      const [former, first] = network.nodes as [Node, Node];
+      using open = vi.spyOn(former.transport, 'open');
+      await first.discovery.revoke(await network.revocation(former));
+      await world.sleep(15_000);
+      expect(open.mock.calls.length).toBeLessThan(15 * network.nodes.length);
+      expect(former.discovery.catalog.size).toBe(0);
+      await former.transport.membership.renew(await network.pass(former.transport, []));
+      await network.untilKnown(network.nodes);
+    }),
   );
 
-  it('expels a revoked node within 5 s', { timeout: 60_000 }, async () => {
+  it('expels a revoked node within 5 s', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const network = new PassNetwork(world, 8);
       await network.startAll();
@@ -101,9 +96,7 @@ describe('a network with an authority', () => {
     });
   });
 
-  it('expels a node whose pass has expired, and not one whose pass was renewed', {
-    timeout: 60_000,
-  }, async () => {
+  it('expels a node whose pass has expired, and not one whose pass was renewed', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const network = new PassNetwork(world, 6);
       await network.startAll();
@@ -214,12 +207,12 @@ describe('a node of a network with an authority whose clock is set wrong', () =>
   it.each([
     ['a year ahead', YEAR_MS],
     ['a year behind', -YEAR_MS],
-  ])('still knows who is a member when it is %s', { timeout: 60_000 }, (_, skewMs) => runWrongClock(skewMs));
+  ])('still knows who is a member when it is %s', (_, skewMs) => runWrongClock(skewMs));
 
   it.each([
     ['refuse all members a year ahead', YEAR_MS, /peers whose pass has ended/],
     ['accept expired passes a year behind', -YEAR_MS, /expired pass is expelled/],
-  ])('would %s if it trusted its own clock', { timeout: 60_000 }, async (_, skewMs, message) => {
+  ])('would %s if it trusted its own clock', async (_, skewMs, message) => {
     await expect(runWrongClock(skewMs, ownClock)).rejects.toThrow(message);
   });
 });

@@ -78,34 +78,26 @@ describe('a late member', () => {
       }),
     );
     console.log(`caught up after ${tookMs.map((ms) => ms.toFixed(0))} ms`);
-  }, 60_000);
+  });
 
   // Shows the purpose of the option, and that the test above would notice its absence.
-  it(
-    'would not catch up without the entries that are kept for it',
-    () =>
-      inWorld({ seed: 1 }, async (world) => {
-        const { nodes, late } = await laden(world, {
-          bytesPerSecond: 400_000,
-          consensus: { retainFetchedEntries: 0 },
-        });
-        await underLoad(world, nodes[1] as Node, () => world.sleep(5_000));
-        expect(late.group.stats.snapshotsFetched).toBeGreaterThan(1);
-        expect(hasCaughtUp(late, nodes)).toBe(false);
-      }),
-    60_000,
-  );
+  it('would not catch up without the entries that are kept for it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, late } = await laden(world, {
+        bytesPerSecond: 400_000,
+        consensus: { retainFetchedEntries: 0 },
+      });
+      await underLoad(world, nodes[1] as Node, () => world.sleep(5_000));
+      expect(late.group.stats.snapshotsFetched).toBeGreaterThan(1);
+      expect(hasCaughtUp(late, nodes)).toBe(false);
+    }));
 
-  it(
-    'catches up although each chunk takes longer than the timeout',
-    () =>
-      inWorld({ seed: 1 }, async (world) => {
-        const { nodes, late } = await laden(world, { bytesPerSecond: 100_000 });
-        console.log(`caught up after ${(await untilCaughtUp(world, late, nodes)).toFixed(0)} ms`);
-        expect(late.group.stats.snapshotsFetched).toBe(1);
-      }),
-    60_000,
-  );
+  it('catches up although each chunk takes longer than the timeout', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, late } = await laden(world, { bytesPerSecond: 100_000 });
+      console.log(`caught up after ${(await untilCaughtUp(world, late, nodes)).toFixed(0)} ms`);
+      expect(late.group.stats.snapshotsFetched).toBe(1);
+    }));
 
   it.runIf(isLongSimulation)(
     'keeps its leases during a long restore, and does not fetch entries for which it has no room',
@@ -136,6 +128,5 @@ describe('a late member', () => {
         await untilCaughtUp(world, late, [first]);
         expect(late.group.stats.snapshotsFetched).toBe(1);
       }),
-    60_000,
   );
 });

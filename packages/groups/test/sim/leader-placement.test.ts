@@ -75,11 +75,7 @@ describe('the leader of a group whose members are far apart', () => {
     await eachSeed({ count: 1, long: 200 }, movesOnce);
   });
 
-  it(
-    'moves once, also if the first survey has favoured a voter in between',
-    () => movesOnce(1545732389),
-    60_000,
-  );
+  it('moves once, also if the first survey has favoured a voter in between', () => movesOnce(1545732389));
 
   it('stays if all voters are equally far away', async () => {
     await eachSeed({ count: 1, long: 20 }, (seed) =>

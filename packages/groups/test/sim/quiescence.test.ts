@@ -173,7 +173,7 @@ describe('an idle group without heartbeats', () => {
 
   it.each(['kill', 'powerLoss'] as const)(
     'executes a command soon after the loss of its leader by %s',
-    { tags: 'slow', timeout: 60_000 },
+    { tags: 'slow' },
     async (mode) => {
       const recoveredAfterMs: number[] = [];
       for (let seed = 1; seed <= 20; seed++) {
@@ -359,12 +359,7 @@ it.each([
       expect(ticks / count).toBeLessThan(120);
       for (const { group } of nodes) expect(group.why().code).toBe('noQuorum');
       for (const cut of cuts) cut.heal();
-      await untilTrue(
-        world,
-        nodes,
-        () => nodes.every(({ group }) => group.stats.bonds === count - 1),
-        60_000,
-      );
+      await untilTrue(world, nodes, () => nodes.every(({ group }) => group.stats.bonds === count - 1));
       await untilTrue(world, nodes, () => nodes.every(({ group }) => group.when().online().isMet), 2_000);
     });
   },

@@ -52,7 +52,10 @@ it('a step grows only with the blocks that were appended while old ones waited',
   expect(counts).toEqual([32, 1_000]);
 });
 
-it('a step removes about a thousand tiny blocks', () => {
+it.each([
+  { disk: 'with room', isNearlyFull: false, expected: 1_152 },
+  { disk: 'that is nearly full', isNearlyFull: true, expected: 32 },
+])('a step removes $expected tiny blocks on a disk $disk', ({ isNearlyFull, expected }) => {
   let removed = 0;
   const sweep = (_: number, count: number): number[] => {
     removed += count;
@@ -61,8 +64,8 @@ it('a step removes about a thousand tiny blocks', () => {
   const found = { table: { sweep } as LogTable, record: { kept: { offset: 1 } } as LogRecord };
   const sweeper = new Sweeper({} as ChunkTable);
   sweeper.addLog(1);
-  sweeper.step({ find: () => found, drop: () => {} });
-  expect(removed).toBe(1_152);
+  sweeper.step({ find: () => found, drop: () => {} }, { isNearlyFull });
+  expect(removed).toBe(expected);
 });
 
 it('replaced snapshots and logs are both removed while more of each keep arriving', () => {

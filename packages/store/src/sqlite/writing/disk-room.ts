@@ -37,6 +37,11 @@ export class DiskRoom {
     this.#freeBytes = diskSpaceAt(path).freeBytes;
   }
 
+  /** Whether the disk has no more than the reserve, so that only the smallest transactions may fit. */
+  get isNearlyFull(): boolean {
+    return diskSpaceAt(this.#path).freeBytes <= RESERVE.maxBytes;
+  }
+
   /** Size of the write-ahead log at which the disk needs an early checkpoint. */
   get checkpointBytes(): number {
     if (systemRuntime.now() < this.#blockedUntilMs) return Number.POSITIVE_INFINITY;

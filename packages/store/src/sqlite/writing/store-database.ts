@@ -165,7 +165,7 @@ export class StoreDatabase {
         removed.push(log);
       },
     };
-    this.#transaction(() => this.#sweeper.step(logs));
+    this.#transaction(() => this.#sweeper.step(logs, this.room));
     this.#changedLogs += this.#sweeper.endStep();
     this.#reach('swept');
     for (const log of removed) {

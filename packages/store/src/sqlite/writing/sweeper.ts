@@ -2,6 +2,7 @@
 
 import type { LogRecord } from '../records.ts';
 import type { ChunkTable } from '../snapshot-table.ts';
+import type { DiskRoom } from './disk-room.ts';
 import type { LogTable } from './log-table.ts';
 
 /** Minimum number of blocks to remove in one step. */
@@ -83,18 +84,18 @@ export class Sweeper {
     else this.#logs.delete(cause);
   }
 
-  /** Executes one step. */
-  step(logs: SweptLogs): void {
+  /** Executes one step. On a nearly full disk, it has no minimum size in bytes, because it must fit into the write-ahead log. */
+  step(logs: SweptLogs, room?: Pick<DiskRoom, 'isNearlyFull'>): void {
     this.#lastLogs = [];
     this.#sweptSnapshots = [];
     // Logs and snapshots take turns. Busy logs always have something to remove, so the snapshots would otherwise fill the file.
     this.#wasSnapshotsTurn = this.#logs.size === 0 || (this.#snapshots.size > 0 && !this.#wasSnapshotsTurn);
     if (this.#wasSnapshotsTurn) this.#sweepSnapshots();
-    else this.#sweepLogs(logs);
+    else this.#sweepLogs(logs, room?.isNearlyFull === true ? 0 : STEP_BYTES_MIN);
   }
 
-  #sweepLogs({ find, drop }: SweptLogs): void {
-    const left = { blocks: Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep), bytes: STEP_BYTES_MIN };
+  #sweepLogs({ find, drop }: SweptLogs, bytes: number): void {
+    const left = { blocks: Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep), bytes };
     this.#appendedSinceStep = 0;
     for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
       this.#lastLogs.push(log);

@@ -87,8 +87,8 @@ describe('the error codes', () => {
       .filter((name) => !name.endsWith('/testing'))
       .flatMap(sourcesIn)
       .flatMap((source) => [...source.matchAll(/'(ERR_[A-Z_]+)'/g)].map(([, code]) => code ?? ''))
-      // A code of Node.
-      .filter((code) => code !== 'ERR_OUT_OF_RANGE'),
+      // Codes of Node.
+      .filter((code) => code !== 'ERR_OUT_OF_RANGE' && code !== 'ERR_WORKER_INIT_FAILED'),
   );
   const errorsPage = readFileSync(join(ROOT, 'docs/guide/errors.md'), 'utf8');
 

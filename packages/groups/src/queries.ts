@@ -31,7 +31,7 @@ export class Queries {
   readonly #end: () => Error | undefined;
   /** Number of strong queries that are not answered yet. */
   #strong = 0;
-  /** Number of these that only wait for their rejection. They do not count towards the limit. */
+  /** Number of failed strong queries that wait for their rejection. They do not count towards the limit. */
   #failed = 0;
   readonly #rejections: TurnBudget;
   /** Rejects each strong query that waits for the leader. */

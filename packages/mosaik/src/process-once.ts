@@ -127,7 +127,7 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
   return 'ended';
 }
 
-/** Waits for at least two checks, and then while another process advances the cursor. Each new replay opens all logs, and may fetch megabytes. */
+/** Waits while another process advances the cursor, for about 1 to 15 s. Each new replay opens all logs, and may fetch megabytes. */
 async function standBy(
   runtime: Runtime,
   { progress, signal }: Pick<Processing<unknown>, 'progress' | 'signal'>,

@@ -19,7 +19,7 @@ export interface SharedByWorkers {
 }
 
 const STARTS_PER_TURN = 128;
-/** More than start, so that outcomes do not accumulate. A failure takes about 80 µs. */
+/** Exceeds the number of starts, so that outcomes do not accumulate. A failure takes about 80 µs. */
 const ENDS_PER_TURN = 2 * STARTS_PER_TURN;
 const COMMANDS_PER_TURN = 64;
 /** Assigning a job takes about 10 µs. */

@@ -63,7 +63,7 @@ export class LogReplica {
   readonly peer: PeerId;
   /** Monotonic time of its first answer, in ms. Negative infinity until then. */
   firstAnswerAtMs: number = Number.NEGATIVE_INFINITY;
-  /** Monotonic time since which its answers have named the same log as its own, in ms. */
+  /** Monotonic time at which this replica first offered the log that it currently writes, in ms. */
   ownLogSinceMs: number = Number.POSITIVE_INFINITY;
   readonly #options: LogReplicaOptions;
   readonly #backoff: Backoff;

@@ -67,7 +67,7 @@ export class Replicas {
   #soon: Timer | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
-  /** When all replicas were last asked together, and until when their answers are recent. */
+  /** Start of the last request to all replicas, and the time until which its offers count as recent. */
   #refreshed = { askedAtMs: Number.NEGATIVE_INFINITY, untilMs: Number.NEGATIVE_INFINITY };
   /** Whether this node has just started, and expects further replicas with the catalog. */
   #isJoining = false;
@@ -195,8 +195,8 @@ export class Replicas {
   }
 
   /**
-   * Whether the offers show where all earlier logs of a producer end: all replicas were asked recently, and after it had begun its current log.
-   * Asking again at the end of each log would list n logs n times.
+   * Whether the offers contain the ends of all earlier logs of a producer. This holds if they are recent, and were requested after the producer
+   * began its current log. A new request at the end of each log would list n logs n times.
    */
   hasConfirmedEnds(producer: PeerId): boolean {
     const { askedAtMs, untilMs } = this.#refreshed;

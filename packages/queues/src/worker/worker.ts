@@ -53,13 +53,19 @@ interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
   readonly durations: Histogram;
 }
 
+interface Running<Data, Result> {
+  readonly attempt: Attempt<Data, Result>;
+  /** Resolves when the outcome of the attempt is recorded, or its job is lost. */
+  readonly ended: Promise<void>;
+}
+
 /** Number of handlers that start between two readings of the clock. */
 const STARTS_AT_ONCE = 8;
 /** Delay before a worker registers again after a failure. */
 const JOIN_AGAIN_MS = 1_000;
 /** Delay before a worker tries again to give up a lease. */
 const SEND_AGAIN_MS = 100;
-/** Maximum time for which closing a worker waits until its jobs are given back. */
+/** Maximum time for which a closing worker waits for the next answer of its group. */
 const LEAVE_MS = 1_000;
 
 const log = createLog('queues');
@@ -69,10 +75,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   readonly #options: WorkerOptions<Data, Result>;
   readonly #cancelled = new AbortController();
   /** The attempts whose handlers have not ended. A job can have two if the worker has lost it and received it again. */
-  readonly #running = new InFlightMap<
-    string,
-    { readonly attempt: Attempt<Data, Result>; readonly ended: Promise<void> }
-  >();
+  readonly #running = new InFlightMap<string, Running<Data, Result>>();
   /** The series of the metric that were used. Finding one by its labels takes longer than the rest of a short attempt. */
   readonly #durations = new Map<AttemptLabel, BoundHistogram>();
   readonly #stopListening: () => void;
@@ -292,7 +295,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   protected override async onClose(): Promise<void> {
-    const { writer, closeTimeoutMs, commands, ends } = this.#options;
+    const { closeTimeoutMs, commands } = this.#options;
     if (commands.spendItems() !== undefined) await commands.admit();
     const lease = this.#lease;
     const running = [...this.#running.values()];
@@ -302,27 +305,39 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         lease,
         held.map(({ id }) => id),
       );
-      const limit = new AbortController();
-      await Promise.race([
-        Promise.all(running.map(({ ended }) => ended)),
-        sleep(writer.runtime, closeTimeoutMs, { signal: limit.signal }).catch(() => {}),
-      ]);
-      limit.abort();
+      await this.#within(closeTimeoutMs, Promise.all(running.map(({ ended }) => ended)));
     }
+    const finished = [...this.#running.values()].filter(({ attempt }) => attempt.hasEnded);
     this.#cancelled.abort(this.#options.closedError);
-    // Outcomes that wait for their turn go first. Otherwise other workers would repeat their jobs.
-    if (ends.pause !== undefined) await ends.admit();
-    await this.#leave(lease, []);
+    const isAnswering = finished.length === 0 || (await this.#whileRecording(finished));
+    const left = this.#leave(lease, []);
+    if (isAnswering) await this.#within(LEAVE_MS, left);
     this.#end();
   }
 
-  /** Without a quorum, the jobs go to other workers when the lease ends. */
-  async #leave(lease: WorkerLease, unfinished: readonly string[]): Promise<void> {
-    const { writer } = this.#options;
-    const left = this.#sendLeave(lease, unfinished).catch(() => {});
+  /** Waits for the outcomes of finished handlers, whose jobs would otherwise run again. Returns false if the group records none for `LEAVE_MS`. */
+  async #whileRecording(finished: readonly Running<Data, Result>[]): Promise<boolean> {
+    let waiting = finished.length;
+    const recorded = Promise.all(finished.map(({ ended }) => ended.then(() => waiting--)));
+    while (waiting > 0) {
+      const before = waiting;
+      await this.#within(LEAVE_MS, recorded);
+      if (waiting === before) return false;
+    }
+    return true;
+  }
+
+  /** Resolves with `work`, or after `limitMs` if that is earlier. */
+  async #within(limitMs: number, work: Promise<unknown>): Promise<void> {
+    const { runtime } = this.#options.writer;
     const limit = new AbortController();
-    await Promise.race([left, sleep(writer.runtime, LEAVE_MS, { signal: limit.signal }).catch(() => {})]);
+    await Promise.race([work, sleep(runtime, limitMs, { signal: limit.signal }).catch(() => {})]);
     limit.abort();
+  }
+
+  /** Never rejects. Without a quorum, the jobs go to other workers when the lease ends. */
+  #leave(lease: WorkerLease, unfinished: readonly string[]): Promise<void> {
+    return this.#sendLeave(lease, unfinished).catch(() => {});
   }
 
   /** The group never removes an idle worker by itself, and would give it jobs. So an overloaded node sends the command again. */

@@ -1,8 +1,8 @@
 import { JobStore } from '@mosaik/collections/testing';
-import { countPerTurn } from '@mosaik/testing';
+import { countPerTurn, type World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { queue } from '../../src/index.ts';
-import { type Node, onNode } from '../support/cluster.ts';
+import { inWorld, type Node, onNode, startNode } from '../support/cluster.ts';
 
 const COUNT = 600;
 const Tasks = queue<number, string>('tasks', { attempts: 1 });
@@ -54,3 +54,32 @@ it.for(Object.entries(ends))(
       expect(tasks.counts.completed + tasks.counts.failed).toBe(COUNT);
     }),
 );
+
+/** Opens the queue on two nodes with a slow connection, and starts jobs with large results on the follower. */
+async function startBehindSlowConnection(world: World) {
+  const [leading, working] = [await startNode(world, 'leading'), await startNode(world, 'working')];
+  const observed = await leading.queues.open(Tasks);
+  const started = await startJobs(working, () => 'x'.repeat(20_000));
+  await world.until(() => started.worker.active === COUNT, { withinMs: 5_000 });
+  return { ...started, observed, leading };
+}
+
+const SLOW = { seed: 1, network: { bytesPerSecond: 4_000_000 } };
+
+it('a closing worker waits for its results while a slow connection keeps delivering them', () =>
+  inWorld(SLOW, async (world) => {
+    const { tasks, worker, release } = await startBehindSlowConnection(world);
+    release();
+    await worker.close();
+    expect(tasks.counts.completed).toBe(COUNT);
+  }));
+
+it('a closing worker stops waiting for its results after a second without a recorded one', () =>
+  inWorld(SLOW, async (world) => {
+    const { worker, release, leading } = await startBehindSlowConnection(world);
+    leading.host.crash();
+    release();
+    const startMs = world.now;
+    await worker.close();
+    expect(world.now - startMs).toBeLessThan(1_100);
+  }));

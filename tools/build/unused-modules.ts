@@ -260,6 +260,13 @@ export const UNUSED: readonly UnusedCode[] = [
     reason: 'only the dial queue of libp2p uses the default rule for addresses',
   },
   {
+    module: '@multiformats/multiaddr-matcher/dist/src/index.js',
+    replacement: `export const Circuit = { exactMatch: () => false };
+      export let IP4, IP6, PEER_ID, QUIC_V1, TCP, WebRTC, WebRTCDirect, WebSockets, WebSocketsSecure, WebTransport;`,
+    onlyInBrowsers: true,
+    reason: 'in a tab, libp2p only asks whether a connection uses its relays, and mosaik has its own',
+  },
+  {
     module: 'libp2p/dist/src/connection-manager/utils.js',
     names: ['multiaddrToIpNet'],
     reason: 'mosaik passes no lists of addresses to allow or deny',

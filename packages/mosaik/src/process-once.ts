@@ -17,10 +17,13 @@ import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, Repla
 const DEFAULT_MAX_RECORDS = 64;
 /** Number of successful transactions after which batches that had to shrink are doubled again. */
 const TRANSACTIONS_BEFORE_GROWTH = 64;
-/** Average interval at which a standby checks whether another process still advances the cursor, in ms. */
-const STANDBY_CHECK_MS = 500;
-/** Number of checks after which a standby opens a replay anyway. It may reach logs that the other process cannot read. */
-const STANDBY_CHECKS_MAX = 30;
+/** Range of the average interval at which a standby checks whether another process still advances the cursor, in ms. */
+const CHECK_MIN_MS = 100;
+const CHECK_MAX_MS = 500;
+/** Shortest interval for each log, in ms. A check decodes the cursor, and a needless takeover opens all logs. */
+const CHECK_MS_PER_LOG = 5;
+/** Time after which a standby opens a replay anyway. It may reach logs that the other process cannot read. */
+const STANDBY_MAX_MS = 15_000;
 /** Number of logs from which the cursor is a considerable part of a command. */
 const MANY_LOGS = 500;
 
@@ -65,9 +68,10 @@ export async function processOnce<Out, Parts extends ProgressParts>(
   const processing = { replay, progress, apply: apply as Apply<Out>, signal, limit, maxRecords: limit };
   const runtime = spaceRuntimes.get(space) ?? systemRuntime;
   try {
+    let checkMs = CHECK_MIN_MS;
     while (signal?.aborted !== true) {
       const end = await applyReplay(processing);
-      if (end === 'overtaken') await standBy(runtime, processing);
+      if (end === 'overtaken') checkMs = await standBy(runtime, processing, checkMs);
     }
   } catch (thrown) {
     // An aborted transaction may still take effect. Its position is then stored, too.
@@ -127,19 +131,26 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
   return 'ended';
 }
 
-/** Waits while another process advances the cursor, for about 1 to 15 s. Each new replay opens all logs, and may fetch megabytes. */
+/**
+ * Waits while another process advances the cursor. Each new replay opens all logs, and may fetch megabytes.
+ *
+ * Returns the interval of the checks for the next call. It grows after a takeover, because a further call shows that the other process had only paused.
+ */
 async function standBy(
   runtime: Runtime,
   { progress, signal }: Pick<Processing<unknown>, 'progress' | 'signal'>,
-): Promise<void> {
+  checkMs: number,
+): Promise<number> {
+  const endMs = runtime.now() + STANDBY_MAX_MS;
   let seen: unknown;
-  for (let checks = 0; checks < STANDBY_CHECKS_MAX; checks++) {
-    await sleep(runtime, jitter(runtime, STANDBY_CHECK_MS), { signal });
-    if (progress.why().code === 'closed') return;
-    const version = progress.cursor.entry()?.version;
-    if (version === seen) return;
+  while (runtime.now() < endMs && progress.why().code !== 'closed') {
+    const { version, value } = progress.cursor.entry() ?? {};
+    if (version === seen) return Math.min(CHECK_MAX_MS, 2 * checkMs);
     seen = version;
+    const byLogsMs = Math.min(CHECK_MAX_MS, (value?.positions.length ?? 0) * CHECK_MS_PER_LOG);
+    await sleep(runtime, jitter(runtime, Math.max(checkMs, byLogsMs)), { signal });
   }
+  return Math.max(CHECK_MIN_MS, checkMs / 2);
 }
 
 function tooLargeError({ positions }: Cursor, cause: MosaikError): MosaikError {

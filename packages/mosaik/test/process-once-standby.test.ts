@@ -6,8 +6,8 @@ import { type Cursor, cell, memory, Network, processOnce, space, stream } from '
 const Numbers = stream<number>('numbers');
 const Totals = space('totals', { count: cell<number>('count'), cursor: cell<Cursor>('cursor') });
 
-/** Starts a process that counts five datums a second, and a second one that stands by. */
-async function withStandby(world: World) {
+/** Starts a process that counts a datum every `everyMs`, and a second one that stands by. */
+async function withStandby(world: World, everyMs = 200) {
   const node = await Network.create('demo', { transport: world.host('node').transport() });
   await node.store.retain(Numbers, { storage: memory() });
   const totals = await node.collections.open(Totals, { consensus: { founders: 1 } });
@@ -24,9 +24,9 @@ async function withStandby(world: World) {
     return process;
   };
   const sendFor = async (durationMs: number): Promise<void> => {
-    for (let sent = 0; sent < durationMs / 200; sent++) {
+    for (let sent = 0; sent < durationMs / everyMs; sent++) {
       await producer.send(1);
-      await world.sleep(200);
+      await world.sleep(everyMs);
     }
   };
   const active = start();
@@ -37,10 +37,34 @@ async function withStandby(world: World) {
 it('a standby of processOnce opens a replay only every 15 s while another process advances the cursor', async () => {
   const world = createWorld({ seed: 1, networkName: 'demo' });
   await world.run(async () => {
+    const { totals, active, standby, sendFor } = await withStandby(world, 50);
+    await sendFor(40_000);
+    expect(totals.count.get()).toBe(820);
+    expect(active.replays + standby.replays).toBe(4);
+  });
+});
+
+it('a standby of processOnce adapts to the pauses of a slow stream', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
     const { totals, active, standby, sendFor } = await withStandby(world);
     await sendFor(40_000);
     expect(totals.count.get()).toBe(205);
-    expect(active.replays + standby.replays).toBe(4);
+    expect(active.replays + standby.replays).toBeLessThanOrEqual(10);
+  });
+});
+
+it('a standby of processOnce takes over a busy stream within 0.3 s, also after an earlier pause', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const { totals, active, standby, sendFor } = await withStandby(world, 50);
+    await sendFor(1_000);
+    await world.sleep(1_000);
+    await sendFor(20_000);
+    // The process that has opened fewer replays was never overtaken.
+    (active.replays < standby.replays ? active : standby).stop.abort();
+    await sendFor(300);
+    expect(totals.count.get()).toBe(446);
   });
 });
 

@@ -176,7 +176,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   }
 
   bonds(): Watch<readonly BondView[]> {
-    return this.#bonds.watch;
+    return this.#bonds.read();
   }
 
   log(): Watch<LogView> {

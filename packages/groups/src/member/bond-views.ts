@@ -1,4 +1,4 @@
-import { createWatch, type WatchSource } from '@mosaik/primitives';
+import { createWatch, type Watch, type WatchSource } from '@mosaik/primitives';
 import type { MemberId } from '@mosaik/raft';
 import type { BondView, MemberRole } from '../group.ts';
 import type { MemberContext } from './context.ts';
@@ -18,6 +18,8 @@ export function roleOf({ leader, works }: MemberContext, id: MemberId | undefine
 /** The bonds of a member, as `Group.bonds` reports them. */
 export class BondViews {
   readonly watch: WatchSource<readonly BondView[]> = createWatch<readonly BondView[]>([]);
+  /** Whether the program has requested the views. Most never do. */
+  #isRead = false;
   readonly #member: MemberContext;
   /** The immutable values from which the views were derived. */
   #sources: readonly unknown[] = [];
@@ -27,8 +29,17 @@ export class BondViews {
     this.#member = member;
   }
 
+  /** Returns the watch, and keeps it up to date from now on. */
+  read(): Watch<readonly BondView[]> {
+    const isFirst = !this.#isRead;
+    this.#isRead = true;
+    if (isFirst && !this.watch.isClosed) this.refresh();
+    return this.watch;
+  }
+
   /** Updates the views if they have changed. Otherwise it takes constant time, because it runs after each applied entry. */
   refresh(): void {
+    if (!this.#isRead) return;
     const { peers, leader, works, runtime, options } = this.#member;
     const sources = [peers.all(), leader, works?.replica.status.configuration.configuration];
     const isSame = sources.every((source, index) => source === this.#sources[index]);

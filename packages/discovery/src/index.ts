@@ -18,7 +18,13 @@ export type { DetectorOptions, Liveness } from './detector/contract.ts';
 export type { Discovery, DiscoveryStats, IdentityConflict, LivenessReport } from './discovery.ts';
 export type { IdPrefixes } from './entry/id-prefixes.ts';
 export type { Offer } from './entry/own-entry.ts';
-export { compareVersions, type EntryVersion, type PeerEntry, type Ticket } from './entry/peer-entry.ts';
+export {
+  compareVersions,
+  differAtMostInOffers,
+  type EntryVersion,
+  type PeerEntry,
+  type Ticket,
+} from './entry/peer-entry.ts';
 export { EntryRefusedError, StateFileError } from './errors.ts';
 export type { DepartureReason, DiscoveryEvent } from './events.ts';
 export { type DnsOptions, dns } from './finders/dns.ts';

@@ -50,7 +50,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
   readonly #transport: Transport;
   readonly #discovery: Discovery;
   readonly #dials: Dialer;
-  readonly #entries: PeerRecords;
+  readonly entries: PeerRecords;
   readonly #bulkLinks: BulkLinks;
   readonly #members = new Map<GroupId, BondedMember>();
   readonly #connections: BondConnections;
@@ -72,7 +72,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
     const isVoter = (peer: PeerId): boolean =>
       this.#members.values().some(({ group }) => group.hasVoterOn?.(peer));
     this.#connections = new BondConnections({ self: this.self, peersMax: settings.maxPeers, isVoter });
-    this.#entries = new PeerRecords(scope, discovery);
+    this.entries = new PeerRecords(scope, discovery);
     this.#dials = new Dialer({
       scope,
       transport,
@@ -89,7 +89,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
       members: this.#members,
       connections: this.#connections,
       dials: this.#dials,
-      entries: this.#entries,
+      entries: this.entries,
     });
     this.#bulkLinks = new BulkLinks({
       scope,
@@ -221,12 +221,8 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#review.schedule();
   }
 
-  get entry(): Uint8Array {
-    return this.#entries.own;
-  }
-
   onEntry(connection: BondConnection, signed: Uint8Array): void {
-    this.#entries.take(connection, signed);
+    this.entries.take(connection, signed);
   }
 
   count(code: number): void {

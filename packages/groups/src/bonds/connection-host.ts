@@ -24,8 +24,8 @@ export interface ConnectionHost<Connection> {
   /** Called when either side refuses a bond in this group. */
   onRefused(connection: Connection, group: GroupId, refusal: BondRefusal): void;
   onEnded(connection: Connection): void;
-  /** This node's signed catalog entry. */
-  readonly entry: Uint8Array;
+  /** This node's signed catalog entry, and a number that changes when members need it again. */
+  readonly entries: { readonly own: Uint8Array; readonly revision: number };
   /** Called when the peer has sent its signed catalog entry. The peer has proven that it shares a group with this node. */
   onEntry(connection: Connection, signed: Uint8Array): void;
   /** Counts a refusal by this node. */

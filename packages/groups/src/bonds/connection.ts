@@ -39,8 +39,8 @@ export class BondConnection {
   info: PeerInfo | undefined;
   readonly #host: ConnectionHost<BondConnection>;
   readonly #handshake: Handshake;
-  /** The entry of this node that was last sent to the peer. */
-  #reportedEntry: Uint8Array | undefined;
+  /** Revision of the entry of this node that was last sent to the peer. */
+  #reportedRevision: number | undefined;
   #bulkLink: Link<Uint8Array> | undefined;
   #bulkQueue: BulkQueue | undefined;
   readonly #bulkLinkAttached = Promise.withResolvers<void>();
@@ -155,10 +155,10 @@ export class BondConnection {
 
   /** Sends this node's catalog entry if it has changed. Requires that this side has sent a proof for at least one group. */
   reportEntry(): void {
-    const { entry } = this.#host;
-    if (entry === this.#reportedEntry || this.#isEnded || !this.sessions.areOffered) return;
-    this.#reportedEntry = entry;
-    this.#report({ kind: 'entry', signed: entry });
+    const { own, revision } = this.#host.entries;
+    if (revision === this.#reportedRevision || this.#isEnded || !this.sessions.areOffered) return;
+    this.#reportedRevision = revision;
+    this.#report({ kind: 'entry', signed: own });
   }
 
   /**

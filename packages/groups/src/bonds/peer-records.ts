@@ -1,9 +1,12 @@
-import { type Discovery, EntryRefusedError } from '@mosaik/discovery';
+import { type Discovery, differAtMostInOffers, EntryRefusedError, type PeerEntry } from '@mosaik/discovery';
 import { createLog, type Scope, shortId } from '@mosaik/primitives';
 import { GroupCode } from '../codes.ts';
 import type { BondConnection } from './connection.ts';
 
 const log = createLog('groups:bonds');
+
+/** Size of an entry above which changes of its offers are left to gossip, which sends only the differences. About 30 maps take this much. */
+const LARGE_BYTES = 4 * 1024;
 
 /** A running validation, and the newest entry that arrived during it. Older entries are skipped. */
 interface Check {
@@ -15,7 +18,10 @@ export class PeerRecords {
   readonly #scope: Scope;
   readonly #discovery: Discovery;
   readonly #checks = new Map<BondConnection, Check>();
-  #reported: Uint8Array | undefined;
+  #reported: number | undefined;
+  /** The entry of this node when {@link revision} was last read. */
+  #last: { readonly signed: Uint8Array; readonly content: PeerEntry } | undefined;
+  #revision = 0;
 
   constructor(scope: Scope, discovery: Discovery) {
     this.#scope = scope;
@@ -27,11 +33,23 @@ export class PeerRecords {
     return this.#discovery.signedMe;
   }
 
-  /** Sends this node's entry to all peers if it has changed since the last call. */
+  /** Increases with each change of this node's entry that is sent over bonds. */
+  get revision(): number {
+    const [last, signed] = [this.#last, this.own];
+    if (signed === last?.signed) return this.#revision;
+    const content = this.#discovery.watchMe().value;
+    this.#last = { signed, content };
+    const hasNewOffers =
+      last !== undefined && content !== last.content && differAtMostInOffers(content, last.content);
+    if (!hasNewOffers || signed.length <= LARGE_BYTES) this.#revision++;
+    return this.#revision;
+  }
+
+  /** Sends this node's entry to all peers if its revision has changed since the last call. */
   reportIfChanged(connections: Iterable<BondConnection>): void {
-    const { own } = this;
-    if (own === this.#reported) return;
-    this.#reported = own;
+    const { revision } = this;
+    if (revision === this.#reported) return;
+    this.#reported = revision;
     for (const connection of connections) connection.reportEntry();
   }
 

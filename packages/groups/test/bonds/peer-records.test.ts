@@ -1,3 +1,4 @@
+import { type StreamId, uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
 import { describe, expect, it, vi } from 'vitest';
@@ -71,6 +72,29 @@ describe('the record of a member in discovery', () => {
       await world.sleep(120_000);
       expect(feed).not.toHaveBeenCalled();
       nodes[1]?.discovery.addTags('new');
+      await world.sleep(1_000);
+      expect(feed).toHaveBeenCalledTimes(1);
+    }));
+
+  it('is sent again for a new tag, but not for a new offer, if it is large', () =>
+    inWorld({ seed: 3 }, async (world) => {
+      const [reader, writer] = [await startNode(world, 'n0'), await startNode(world, 'n1', ['sim://n0'])];
+      const offer = (name: string): StreamId => {
+        const id = uniqueId(name) as StreamId;
+        writer.discovery.advertise({ kind: 'stream', id, name });
+        return id;
+      };
+      for (let index = 0; index < 100; index++) offer(`stream ${index}`);
+      const members = [reader.join('g'), writer.join('g')];
+      await world.until(() => isFullMesh([reader, writer], members));
+      await world.sleep(1_000);
+      const feed = vi.spyOn(reader.discovery, 'feed');
+      const late = offer('late');
+      await world.sleep(1_000);
+      expect(reader.discovery.catalog.get(writer.peer)?.offers(late)).toBe(true);
+      expect(feed).not.toHaveBeenCalled();
+      offer('later');
+      writer.discovery.addTags('new');
       await world.sleep(1_000);
       expect(feed).toHaveBeenCalledTimes(1);
     }));

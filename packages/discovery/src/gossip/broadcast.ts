@@ -112,9 +112,10 @@ export class Broadcast {
     this.#onConnections();
   }
 
-  /** Sends a message to all nodes, as far as they can be reached now. */
-  publish(content: Uint8Array): void {
-    this.#forward(this.#create(content));
+  /** Sends a message to all nodes, as far as they can be reached now. It skips the neighbour `source`, unless that has several links. */
+  publish(content: Uint8Array, source?: PeerId): void {
+    const [link, ...further] = this.#links.values().filter(({ peer }) => peer === source);
+    this.#forward(this.#create(content), further.length === 0 ? link : undefined);
   }
 
   /** Also links peers whose connections are in use, for a while. They are the most likely users of new offers. */

@@ -61,10 +61,10 @@ export class Gossip {
     this.#broadcast.start();
   }
 
-  /** Publishes a message. The next comparison makes up for a message that is lost. */
-  publish(message: GossipMessage): void {
+  /** Publishes a message, but not to the neighbour that is its `source`. The next comparison makes up for a message that is lost. */
+  publish(message: GossipMessage, source?: PeerId): void {
     if (message.kind !== 'rumour' || this.#isNeeded(message.rumour))
-      this.#broadcast.publish(encodeGossip(message));
+      this.#broadcast.publish(encodeGossip(message), source);
   }
 
   /** Publishes a new entry of this node, before it replaces the record. Of a large one, only the difference is sent. */

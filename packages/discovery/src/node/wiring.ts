@@ -370,8 +370,8 @@ export class DiscoveryWiring {
       intervalMs: this.settings.syncIntervalMs,
       chooseNeighbour: () => this.overlay.chooseNeighbour(),
       isUnknown: (peer) => this.state.get(peer) === undefined,
-      onNews: (entries) => {
-        for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });
+      onNews: (entries, from) => {
+        for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes }, from);
       },
       onResult: (_, result) => {
         this.firstSync.end();

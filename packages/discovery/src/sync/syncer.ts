@@ -25,7 +25,7 @@ interface SyncerOptions {
   /** Whether a connected peer is missing in the catalog. Such peers are preferred for the next sync. */
   readonly isUnknown: (peer: PeerId) => boolean;
   /** Called with the new entries of a sync, unless there are many. No other node may know a peer that has joined through this node. */
-  readonly onNews: (entries: readonly Uint8Array[]) => void;
+  readonly onNews: (entries: readonly Uint8Array[], from: PeerId) => void;
   /** Called after each successful sync. */
   readonly onResult: (peer: PeerId, result: SyncResult) => void;
 }
@@ -157,7 +157,9 @@ export class Syncer {
     const resumesFetch = this.#fetch.isInterrupted;
     if (resumesFetch) this.#fetch.onProgress(peer);
     // The other nodes have the rest of the catalog. Gossip about it would delay the probes on a slow link.
-    const onNews = resumesFetch ? () => {} : this.#options.onNews;
+    const onNews = (entries: readonly Uint8Array[]): void => {
+      if (!resumesFetch) this.#options.onNews(entries, peer);
+    };
     let isFetching = resumesFetch;
     let link: Link<SyncMessage> | undefined;
     try {
@@ -181,7 +183,8 @@ export class Syncer {
   }
 
   async #serve(link: Link<SyncMessage>): Promise<void> {
-    const { source, scope, onNews } = this.#options;
+    const { source, scope } = this.#options;
+    const onNews = (entries: readonly Uint8Array[]): void => this.#options.onNews(entries, link.peer);
     const admit = (count: number): Promise<boolean> => this.#admit(link.peer, count);
     const options = { runtime: scope.runtime, signal: scope.signal, onNews, admit };
     this.#served.add(link);

@@ -1,5 +1,5 @@
 import { eachSeed } from '@mosaik/testing/seeds';
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 import { inWorld, isConverged, knowEachOther, startCluster, startNode } from './cluster.ts';
 
 it('a change that a node makes while it joins is known to all nodes within a second', () =>
@@ -16,4 +16,16 @@ it('a change that a node makes while it joins is known to all nodes within a sec
       await world.sleep(1);
       await world.until(() => isConverged([newcomer, ...nodes]), { withinMs: 1_000 });
     });
+  }));
+
+it('a newcomer does not receive its own entry from its bootstrap node', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const seed = await startNode(world.host('n0'));
+    const newcomer = await startNode(world.host('newcomer'), { bootstrap: ['sim://n0'] });
+    await world.until(() => isConverged([seed, newcomer]), { withinMs: 1_000 });
+    await world.sleep(1_000);
+    const gossip = [seed, newcomer]
+      .flatMap(({ transport }) => transport.metrics.points('mosaik.link.bytes'))
+      .filter(({ labels }) => labels['protocol'] === 'discovery/gossip' && labels['direction'] === 'in');
+    expect(gossip.map(({ value }) => value).filter((bytes) => bytes > 0)).toEqual([]);
   }));

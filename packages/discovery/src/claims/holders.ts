@@ -150,6 +150,11 @@ export class Holders {
     return this.#hasForgotten;
   }
 
+  /** Whether no peer has, or may have, anything. Origins do not count. */
+  get areNone(): boolean {
+    return !this.#hasForgotten && this.#byKey.size === (this.#byKey.has(ORIGIN) ? 1 : 0);
+  }
+
   /** Returns the peers that have, or may have, what a key stands for. */
   of(key: UniqueId): Holder[] {
     return this.#of(prefixOf(key));
@@ -290,11 +295,15 @@ export class Holders {
 
   /** Removes an absent peer, preferably one that has nothing on disk: what is on disk may still return. */
   #forgetOne(): void {
-    const absent = [...this.#peers].filter(([peer]) => !this.#isPresent(peer));
-    const isDurable = ({ keys }: KnownPeer): boolean =>
-      [...keys.values()].some((holding) => holding.isDurable);
-    const [peer, known] = absent.find(([, each]) => !isDurable(each)) ?? absent[0] ?? [];
-    if (peer !== undefined) for (const key of [...(known?.keys.keys() ?? [])]) this.#forget(key, peer);
+    let chosen: PeerId | undefined;
+    for (const [peer, known] of this.#peers) {
+      if (this.#isPresent(peer)) continue;
+      const isDurable = known.keys.values().some((holding) => holding.isDurable);
+      if (!isDurable || chosen === undefined) chosen = peer;
+      if (!isDurable) break;
+    }
+    if (chosen === undefined) return;
+    for (const key of [...(this.#peers.get(chosen)?.keys.keys() ?? [])]) this.#forget(key, chosen);
   }
 
   /** Removes a holder because of a limit. Other holders of the key do not make that harmless, because they may lose their disks. */

@@ -82,6 +82,11 @@ export class ClaimRegistry {
     return this.#claimant.claim(options);
   }
 
+  /** Whether any peer has, or may have, something that must exist only once. */
+  get knowsHolders(): boolean {
+    return !this.#holders.areNone;
+  }
+
   /** Handles a newer entry of a peer or of this node. */
   announced(entry: PeerEntry): void {
     this.#holders.announced(entry);

@@ -104,6 +104,7 @@ export class DiscoveryWiring {
       count: () => this.state.size,
       isKnown: (peer) => this.state.get(peer) !== undefined,
       isHolder: () => this.own.isHolder,
+      knowsHolders: () => this.own.isHolder || this.claims.knowsHolders,
       onReached,
       onSelf: () => this.announcer.announce(),
     });
@@ -137,9 +138,13 @@ export class DiscoveryWiring {
     this.detector = this.#createDetector(timings);
     this.overlay = this.#createOverlay();
     this.syncer = this.#createSyncer();
-    this.revocations = new RevocationSpreader({
+    this.revocations = this.#createRevocations();
+  }
+
+  #createRevocations(): RevocationSpreader {
+    return new RevocationSpreader({
       scope: this.scope,
-      transport,
+      transport: this.transport,
       intervalMs: this.settings.syncIntervalMs,
       chooseNeighbour: () => this.overlay.chooseNeighbour(),
       peers: () => this.state.peers(),
@@ -384,7 +389,9 @@ export class DiscoveryWiring {
   async #publish(signed: SignedEntry): Promise<void> {
     this.gossip.announce(signed);
     this.state.setOwn(signed);
+    const { knowsHolders } = this.claims;
     this.claims.announced(signed.entry);
+    if (!knowsHolders && this.own.isHolder) this.bootstrap.wake();
     this.me.set(signed.entry);
   }
 }

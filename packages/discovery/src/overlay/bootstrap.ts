@@ -5,6 +5,7 @@ import {
   randomInt,
   type Scope,
   setNewest,
+  type Timer,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
@@ -14,15 +15,9 @@ import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { Finder } from '../finders/finder.ts';
 import { BootstrapAnswers } from './bootstrap-answers.ts';
 import { BootstrapDials } from './bootstrap-dials.ts';
+import { backoffMsAfter, RETRY_MS, retryMsAmong } from './bootstrap-interval.ts';
 import { type FoundNodes, findNodes } from './find-nodes.ts';
 
-/**
- * Interval between dials of an address that does not answer. It does not grow: a bootstrap node that has just been restarted knows nothing,
- * and waits only `settleMs` for other nodes to contact it before it decides which node may found a group.
- */
-const RETRY_MS = 250;
-/** Network size above which each node dials less often, because one node that reaches the address is enough. */
-const PLAIN_RETRY_NODES = 100;
 const MAX_DIAL_MS = 3_000;
 const MIN_DIAL_MS = 400;
 /** Time limit of every second dial of a node that cannot join, because its connection or its processor may be slow. */
@@ -56,6 +51,8 @@ interface BootstrapOptions {
   readonly isKnown: (peer: PeerId) => boolean;
   /** Whether this node has something that a restarted arbiter must not grant again, such as a group. */
   readonly isHolder: () => boolean;
+  /** Whether any node has, or may have, such a thing. */
+  readonly knowsHolders: () => boolean;
   /** Called when a node has answered at one of the addresses. */
   readonly onReached: (peer: PeerId) => void;
   /** Called when one of the addresses has turned out to lead to this node. */
@@ -106,11 +103,14 @@ export class Bootstrap {
   /** Addresses whose last dial had a short time limit and exceeded it. */
   readonly #slow = new Set<Address>();
   readonly #failures = new Map<Address, Failures>();
-  /** In a large network, the time before which a failed address is not dialled, although each change of the catalog calls `wake`. */
+  /** In a large network or a long outage, the time before which a failed address is not dialled, although each change of the catalog calls `wake`. */
   readonly #pausedUntilMs = new Map<Address, number>();
   readonly #retry: DialRetry;
   readonly #dials: BootstrapDials;
-  #isWaiting = false;
+  /** The timer of the next attempt. */
+  #next: { readonly intervalMs: number; readonly timer: Timer } | undefined;
+  /** The last time at which an address was new or lost its node. */
+  #changedAtMs: number;
 
   constructor(options: BootstrapOptions) {
     this.#options = options;
@@ -120,6 +120,7 @@ export class Bootstrap {
       onConnected: (...answer) => this.#answered(...answer),
     });
     this.#startedAtMs = options.scope.runtime.now();
+    this.#changedAtMs = this.#startedAtMs;
     this.#finders = new Map(options.finders?.map((finder) => [finder.name, finder]));
     this.#given = [...new Set([...options.bootstrap, ...this.#finders.keys()])].sort();
     this.#addresses = this.#given;
@@ -217,6 +218,7 @@ export class Bootstrap {
     const addresses = [...new Set(found)].sort();
     if (addresses.join() === this.#addresses.join()) return;
     this.#addresses = addresses;
+    this.#changedAtMs = this.#options.scope.runtime.now();
     for (const known of [this.#problems, this.#slow])
       for (const address of known.keys()) if (!addresses.includes(address)) known.delete(address);
     if (this.#findOwn()) this.#options.onSelf();
@@ -245,7 +247,9 @@ export class Bootstrap {
 
   /** Handles a lost connection to a peer. Another process may soon be at its address. */
   lost(peer: PeerId): void {
-    for (const [address, answer] of this.#answers) if (answer.peer === peer) this.#current.delete(address);
+    for (const [address, answer] of this.#answers)
+      if (answer.peer === peer && this.#current.delete(address))
+        this.#changedAtMs = this.#options.scope.runtime.now();
     this.wake();
   }
 
@@ -264,21 +268,29 @@ export class Bootstrap {
     if (this.hasNames && (isAlone || silent.length > 0)) void this.refresh();
     for (const address of isAlone ? [...silent, ...this.#reflecting] : silent)
       if (!this.#dialling.has(address) && this.#isDue(address)) this.#dial(address);
-    if ((silent.length === 0 && !isAlone) || this.#isWaiting) return;
-    this.#isWaiting = true;
     const ageMs = scope.runtime.now() - this.#startedAtMs;
-    const intervalMs =
-      silent.length === 0 ? Math.min(MAX_ALONE_MS, Math.max(LOOKUP_MS, ageMs / 4)) : this.#retryMs;
-    scope.after(jitter(scope.runtime, intervalMs), () => {
-      this.#isWaiting = false;
+    if (silent.length > 0) this.#wakeAfter(Math.max(retryMsAmong(count()), this.#backoffMs));
+    else if (isAlone) this.#wakeAfter(Math.min(MAX_ALONE_MS, Math.max(LOOKUP_MS, ageMs / 4)));
+  }
+
+  /** Keeps a running timer, unless its interval is much longer. */
+  #wakeAfter(intervalMs: number): void {
+    const { scope } = this.#options;
+    if (this.#next !== undefined && this.#next.intervalMs <= 2 * intervalMs) return;
+    this.#next?.timer.cancel();
+    const timer = scope.after(jitter(scope.runtime, intervalMs), () => {
+      this.#next = undefined;
       // A pause must not skip this attempt, because a restarted node waits for it only briefly.
       this.#pausedUntilMs.clear();
       this.wake();
     });
+    this.#next = { intervalMs, timer };
   }
 
-  get #retryMs(): number {
-    return RETRY_MS * Math.max(1, this.#options.count() / PLAIN_RETRY_NODES);
+  /** A node without peers does not back off, because it cannot work until it has joined. */
+  get #backoffMs(): number {
+    const { scope, count, knowsHolders } = this.#options;
+    return count() === 0 || knowsHolders() ? 0 : backoffMsAfter(scope.runtime.now() - this.#changedAtMs);
   }
 
   #isAnswered(address: Address): boolean {
@@ -315,13 +327,9 @@ export class Bootstrap {
     if (isSelf || this.#isAnswered(address)) return;
     this.#problems.set(address, toError(thrown).message);
     // The pauses are spread evenly, so that a restarted node is reached at once, although all nodes have lost it together.
-    if (this.#retryMs > RETRY_MS)
-      setNewest(
-        this.#pausedUntilMs,
-        address,
-        scope.runtime.now() + scope.runtime.random() * this.#retryMs,
-        FAILED_MAX,
-      );
+    const retryMs = retryMsAmong(this.#options.count());
+    const pauseMs = Math.max(this.#backoffMs, retryMs > RETRY_MS ? scope.runtime.random() * retryMs : 0);
+    if (pauseMs > 0) setNewest(this.#pausedUntilMs, address, scope.runtime.now() + pauseMs, FAILED_MAX);
     // A proxy refuses in the same way while its node is down. When that node is back, it depends on the holders, see `RETRY_MS`.
     const refusedMs = thrown instanceof NotAdmittedError && !isHolder() ? MAX_REFUSED_MS : 0;
     const count = (this.#failures.get(address)?.count ?? 0) + 1;

@@ -82,6 +82,7 @@ class Room {
       count: () => this.peers,
       isKnown: () => true,
       isHolder: () => false,
+      knowsHolders: () => true,
       onReached: () => {},
       onSelf: () => {},
       ...(retry && { retry }),

@@ -21,6 +21,8 @@ export interface Ticking extends Disposable {
   /** Stops the ticks for about `durationMs`, or until `resume` is called. */
   pause(durationMs: number): void;
   resume(): void;
+  /** Returns the number of groups of this node. */
+  groupCount(): number;
 }
 
 /**
@@ -52,13 +54,18 @@ export class Ticker {
       resume: () => {
         if (this.#paused.has(ticked)) this.#move(ticked, 'ticking');
       },
+      groupCount: () => this.#groupCount,
       [Symbol.dispose]: () => this.#move(ticked, 'nowhere'),
     };
   }
 
+  get #groupCount(): number {
+    return this.#ticking.size + this.#paused.size;
+  }
+
   #endOfPause(durationMs: number): number {
     const endMs = this.#scope.runtime.now() + durationMs;
-    const steps = Math.floor(EARLY_STEPS_OF_ALL_GROUPS / (this.#ticking.size + this.#paused.size));
+    const steps = Math.floor(EARLY_STEPS_OF_ALL_GROUPS / this.#groupCount);
     if (durationMs < LONG_PAUSE_MS || steps <= 1) return Math.ceil(endMs / PAUSES_MS) * PAUSES_MS;
     const stepMs = Math.min(steps, EARLY_STEPS_MAX) * PAUSES_MS;
     return Math.floor(endMs / stepMs) * stepMs;

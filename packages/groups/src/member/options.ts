@@ -35,7 +35,7 @@ export interface MemberOptions {
   /** Starts to connect to the other members. */
   readonly bond: (group: BondedGroup) => GroupBonds;
   /** Pauses and resumes the ticks. Undefined until the member has started. */
-  readonly ticking: () => Pick<Ticking, 'pause' | 'resume'> | undefined;
+  readonly ticking: () => Pick<Ticking, 'pause' | 'resume' | 'groupCount'> | undefined;
   /** Limits the groups of the node that begin to leave, or release their resources, in one turn of the event loop. */
   readonly leaves: TurnBudget;
   /** Limits the voters on disk that leave at the same time. */

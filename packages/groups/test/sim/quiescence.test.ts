@@ -2,8 +2,9 @@ import { simulated } from '@mosaik/raft-log/simulated';
 import { Counter } from '@mosaik/state-machine';
 import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { createGroupsWith } from '../../src/groups.ts';
+import { Quiescence } from '../../src/member/liveness/quiescence.ts';
 import { inWorld, startBase } from '../support/world.ts';
 import {
   describe as describeNodes,
@@ -361,6 +362,28 @@ it.each([
       for (const cut of cuts) cut.heal();
       await untilTrue(world, nodes, () => nodes.every(({ group }) => group.stats.bonds === count - 1));
       await untilTrue(world, nodes, () => nodes.every(({ group }) => group.when().online().isMet), 2_000);
+    });
+  },
+);
+
+it.each([
+  { groupCount: 50, checks: 20 },
+  { groupCount: 200, checks: 10 },
+])(
+  'a node with $groupCount groups checks each about $checks times in 20 rest periods',
+  async ({ groupCount, checks }) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const base = await startBase(world.host('n0'), []);
+      const groups = createGroupsWith({ ...base, rules: { quiescence: { restMs: 10_000 } } });
+      const joined = await Promise.all(
+        Array.from({ length: groupCount }, (_, index) =>
+          groups.join({ key: `many ${index}`, machine: Counter }),
+        ),
+      );
+      await world.until(() => joined.every(({ stats }) => stats.isResting), { withinMs: 10_000 });
+      using woken = vi.spyOn(Quiescence.prototype, 'pauseOver');
+      await world.sleep(200_000);
+      expect(Math.abs(woken.mock.calls.length / groupCount - checks)).toBeLessThan(checks / 5);
     });
   },
 );

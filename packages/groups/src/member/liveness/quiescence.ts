@@ -18,7 +18,9 @@ const LONG_REST_MS = 1_000;
 const RESTS_MISSED = 3;
 /** Number of members that a leader checks in each `restMs`. Larger groups rest longer, so that the checks cost their leader no more. */
 const MEMBERS_PER_REST = 5;
-/** Maximum factor by which a large group rests longer. Idle sessions are only closed while it is awake. */
+/** Number of groups that a node checks in each `restMs`. Further groups make all rest longer, and mostly share the same connections. */
+const GROUPS_PER_REST = 100;
+/** Maximum factor by which a group rests longer. Idle sessions are only closed while it is awake. */
 const REST_FACTOR_MAX = 5;
 /** Time without a leader after which a member pauses if too few voters are connected for an election, in ms. */
 const LEADERLESS_MS = 10_000;
@@ -239,7 +241,11 @@ export class Quiescence {
     // An observer has fewer bonds than its leader.
     const { voters = [], learners = [] } = this.#works?.replica.status.configuration.configuration ?? {};
     const members = state === 'leading' ? peers.size + 1 : voters.length + learners.length;
-    const factor = Math.min(Math.max(1, members / MEMBERS_PER_REST), REST_FACTOR_MAX);
+    const groups = options.ticking()?.groupCount() ?? 1;
+    const factor = Math.min(
+      Math.max(1, members / MEMBERS_PER_REST, groups / GROUPS_PER_REST),
+      REST_FACTOR_MAX,
+    );
     const restMs = jitter(runtime, factor * this.#rules.restMs, 1 / 3);
     const forgetsInMs = this.#works?.manager.forgetsInMs ?? restMs;
     options.ticking()?.pause(state === 'leading' ? Math.min(restMs, forgetsInMs) : restMs * RESTS_MISSED);

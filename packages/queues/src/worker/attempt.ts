@@ -114,6 +114,8 @@ export class Attempt<Data, Result> {
     }
     try {
       const result = await this.#handle(job);
+      // A handler may return without its work when its signal fires.
+      if (this.#stopped.reason !== undefined) return undefined;
       // Handlers that return large results at once would otherwise all start in one turn.
       const encoded =
         result === undefined ? null : starts.measure(() => values.result.encode(result as Result));

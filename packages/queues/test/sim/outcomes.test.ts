@@ -83,3 +83,22 @@ it('a closing worker stops waiting for its results after a second without a reco
     await worker.close();
     expect(world.now - startMs).toBeLessThan(1_100);
   }));
+
+it('a closing worker gives back the job of a handler that returns at its signal, while other results are recorded', () =>
+  inWorld(SLOW, async (world) => {
+    const [leading, working] = [await startNode(world, 'leading'), await startNode(world, 'working')];
+    await leading.queues.open(Tasks);
+    const tasks = await working.queues.open(Tasks);
+    await tasks.addAll([{ data: 0 }, { data: 1 }]);
+    const { promise, resolve: release } = Promise.withResolvers<string>();
+    const untilStopped = (signal: AbortSignal) =>
+      new Promise<string>((resolve) => signal.addEventListener('abort', () => resolve('not done')));
+    const worker = tasks.work(({ data }, { signal }) => (data === 0 ? promise : untilStopped(signal)), {
+      concurrency: 2,
+      closeTimeoutMs: 0,
+    });
+    await world.until(() => worker.active === 2, { withinMs: 1_000 });
+    release('x'.repeat(100_000));
+    await worker.close();
+    expect(tasks.counts).toMatchObject({ completed: 1, active: 0 });
+  }));

@@ -142,13 +142,14 @@ async function standBy(
   checkMs: number,
 ): Promise<number> {
   const endMs = runtime.now() + STANDBY_MAX_MS;
-  let seen: unknown;
-  while (runtime.now() < endMs && progress.why().code !== 'closed') {
-    const { version, value } = progress.cursor.entry() ?? {};
-    if (version === seen) return Math.min(CHECK_MAX_MS, 2 * checkMs);
-    seen = version;
-    const byLogsMs = Math.min(CHECK_MAX_MS, (value?.positions.length ?? 0) * CHECK_MS_PER_LOG);
+  let seen: { readonly version: unknown; readonly value: Cursor | undefined } | undefined;
+  while (runtime.now() < endMs) {
+    const byLogsMs = Math.min(CHECK_MAX_MS, (seen?.value?.positions.length ?? 0) * CHECK_MS_PER_LOG);
     await sleep(runtime, jitter(runtime, Math.max(checkMs, byLogsMs)), { signal });
+    if (progress.why().code === 'closed') break;
+    const entry = progress.cursor.entry();
+    if (entry?.version === seen?.version) return Math.min(CHECK_MAX_MS, 2 * checkMs);
+    seen = entry;
   }
   return Math.max(CHECK_MIN_MS, checkMs / 2);
 }

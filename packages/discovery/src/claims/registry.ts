@@ -89,7 +89,10 @@ export class ClaimRegistry {
 
   /** Handles a newer entry of a peer or of this node. */
   announced(entry: PeerEntry): void {
+    const { knowsHolders } = this;
     this.#holders.announced(entry);
+    // The backoff of bootstrap addresses ends with the first holder.
+    if (!knowsHolders && this.knowsHolders) this.#options.bootstrap.retryNow();
     this.#arbiter.changed();
   }
 

@@ -389,9 +389,7 @@ export class DiscoveryWiring {
   async #publish(signed: SignedEntry): Promise<void> {
     this.gossip.announce(signed);
     this.state.setOwn(signed);
-    const { knowsHolders } = this.claims;
     this.claims.announced(signed.entry);
-    if (!knowsHolders && this.own.isHolder) this.bootstrap.wake();
     this.me.set(signed.entry);
   }
 }

@@ -130,8 +130,7 @@ export class Bootstrap {
     this.#retry = retry;
     const onReturn = (): void => {
       this.#failures.clear();
-      this.#pausedUntilMs.clear();
-      this.wake();
+      this.retryNow();
     };
     scope.onClose(retry.watchReturn(onReturn));
   }
@@ -278,13 +277,16 @@ export class Bootstrap {
     const { scope } = this.#options;
     if (this.#next !== undefined && this.#next.intervalMs <= 2 * intervalMs) return;
     this.#next?.timer.cancel();
-    const timer = scope.after(jitter(scope.runtime, intervalMs), () => {
-      this.#next = undefined;
-      // A pause must not skip this attempt, because a restarted node waits for it only briefly.
-      this.#pausedUntilMs.clear();
-      this.wake();
-    });
+    const timer = scope.after(jitter(scope.runtime, intervalMs), () => this.retryNow());
     this.#next = { intervalMs, timer };
+  }
+
+  /** Like {@link wake}, but ends all pauses. A restarted node waits for this attempt only briefly. */
+  retryNow(): void {
+    this.#next?.timer.cancel();
+    this.#next = undefined;
+    this.#pausedUntilMs.clear();
+    this.wake();
   }
 
   /** A node without peers does not back off, because it cannot work until it has joined. */

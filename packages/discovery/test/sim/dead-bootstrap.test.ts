@@ -53,12 +53,13 @@ describe('a bootstrap address that has been down for minutes', () => {
   it.for([
     ['the node that dials', 0],
     ['another node', 1],
-  ] as const)('is dialled four times a second as soon as %s has a group', async ([, index]) => {
+  ] as const)('is dialled at once, and then four times a second, when %s has a group', async ([, index]) => {
     await inWorld({ seed: 1 }, async (world) => {
       const { nodes, dialsIn } = await afterOutage(world, 2);
       while ((await dialsIn(100)) === 0);
       nodes[index]?.discovery.claim(GROUP).keep();
-      expect(await dialsIn(1_300)).toBeGreaterThanOrEqual(4);
+      expect(await dialsIn(50)).toBe(1);
+      expect(await dialsIn(1_200)).toBeGreaterThanOrEqual(4);
     });
   });
 });

@@ -25,6 +25,10 @@ interface Place extends Followed {
   end: Sequence;
   /** Whether the mirrors are being asked for the end. */
   isEndOutdated: boolean;
+  /** Whether its producer was writing it when it was added. Such logs are added in their order. */
+  readonly wasWritten: boolean;
+  /** The time of its newest block that a replica has offered. 0 if it was empty. */
+  timeMs: number;
 }
 
 interface LogOrderOptions {
@@ -62,6 +66,7 @@ export class LogOrder {
           place.end,
           ...this.#offersOf(place).map(({ isOwn, next }) => (isOwn ? 0 : next)),
         );
+      this.#sort(line);
       this.advance(producer);
       this.#fetchAhead(line);
     }
@@ -70,22 +75,17 @@ export class LogOrder {
 
   #placeOf(log: Followed): Place {
     const bytes = Math.max(0, ...this.#offersOf(log).map((offer) => offer.bytes));
-    return { ...log, bytes, end: 0, isEndOutdated: false };
+    return { ...log, bytes, end: 0, isEndOutdated: false, wasWritten: this.#isWritten(log), timeMs: 0 };
   }
 
   /** Holds new logs of a producer, and returns its line with them. */
   #extended(line: readonly Place[], logs: Followed[]): Place[] {
-    logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b));
     for (const { queue } of logs) this.#options.merge.hold(queue);
     // New data pushes old data out of the current log.
     for (const log of logs) if (this.#isWritten(log)) log.source.start();
-    const places = logs.map((log) => this.#placeOf(log));
-    const last = line.at(-1);
-    if (last === undefined) return places;
-    if (!this.#isWritten(last)) this.#renewEnd(last);
-    // The producer can offer its current log before a mirror offers the previous one.
-    else if (line.some(({ isEndOutdated }) => isEndOutdated)) return line.toSpliced(-1, 0, ...places);
-    return [...line, ...places];
+    const last = line.findLast((place) => !this.#isWritten(place));
+    if (last !== undefined) this.#renewEnd(last);
+    return [...line, ...logs.map((log) => this.#placeOf(log))];
   }
 
   /** Whether later logs wait for this one. It may continue even after its end was reported, when its mirror returns. */
@@ -151,10 +151,25 @@ export class LogOrder {
     return this.#offersOf(log).some(({ isOwn }) => isOwn);
   }
 
-  /** The current log is the last one, whatever the clock of its producer shows. */
-  #endMsOf(log: Followed): number {
-    const times = this.#offersOf(log).map(({ isOwn, newestMs }) => (isOwn ? Number.MAX_VALUE : newestMs));
-    return Math.max(0, ...times);
+  /**
+   * Sorts the held logs. Mirrors report logs that the producer never offered here, and an offer of the producer may be from before its restart.
+   * The current log is the last one, and those that the producer has offered keep their order, whatever its clock shows.
+   */
+  #sort(line: Place[]): void {
+    let floorMs = 0;
+    for (const place of line) {
+      place.timeMs = Math.max(place.timeMs, ...this.#offersOf(place).map(({ newestMs }) => newestMs));
+      if (place.wasWritten) floorMs = place.timeMs = Math.max(floorMs, place.timeMs);
+    }
+    const held = line.splice(line.findLastIndex(({ queue }) => !queue.isHeld) + 1);
+    const ranked = held.map((place) => ({ place, rank: this.#rankOf(place) }));
+    for (const { place } of ranked.sort((a, b) => a.rank - b.rank)) line.push(place);
+  }
+
+  #rankOf(place: Place): number {
+    if (this.#isWritten(place)) return Number.MAX_VALUE;
+    // An empty copy is one that a mirror has only just begun.
+    return place.timeMs || (this.#offersOf(place).length > 0 ? Number.MAX_SAFE_INTEGER : 0);
   }
 
   #offersOf({ queue: { identity } }: Followed): LogOffer[] {

@@ -25,9 +25,9 @@ interface Place extends Followed {
   end: Sequence;
   /** Whether the mirrors are being asked for the end. */
   isEndOutdated: boolean;
-  /** Whether its producer was writing it when it was added. Such logs are added in their order. */
-  readonly wasWritten: boolean;
-  /** The time of its newest block that a replica has offered. 0 if it was empty. */
+  /** Whether its producer has offered it as the current log. */
+  wasWritten: boolean;
+  /** The latest time that is known of it, by the clock of its producer. 0 while it is empty. */
   timeMs: number;
 }
 
@@ -75,7 +75,7 @@ export class LogOrder {
 
   #placeOf(log: Followed): Place {
     const bytes = Math.max(0, ...this.#offersOf(log).map((offer) => offer.bytes));
-    return { ...log, bytes, end: 0, isEndOutdated: false, wasWritten: this.#isWritten(log), timeMs: 0 };
+    return { ...log, bytes, end: 0, isEndOutdated: false, wasWritten: false, timeMs: 0 };
   }
 
   /** Holds new logs of a producer, and returns its line with them. */
@@ -85,7 +85,10 @@ export class LogOrder {
     for (const log of logs) if (this.#isWritten(log)) log.source.start();
     const last = line.findLast((place) => !this.#isWritten(place));
     if (last !== undefined) this.#renewEnd(last);
-    return [...line, ...logs.map((log) => this.#placeOf(log))];
+    const ranked = logs
+      .map((log) => this.#placeOf(log))
+      .map((place) => ({ place, rank: this.#rankOf(place) }));
+    return [...line, ...inOrder(ranked)];
   }
 
   /** Whether later logs wait for this one. It may continue even after its end was reported, when its mirror returns. */
@@ -152,24 +155,33 @@ export class LogOrder {
   }
 
   /**
-   * Sorts the held logs. Mirrors report logs that the producer never offered here, and an offer of the producer may be from before its restart.
-   * The current log is the last one, and those that the producer has offered keep their order, whatever its clock shows.
+   * Merges the held logs that the producer has offered with those that only mirrors have, by their times. Both kinds keep the order in which
+   * they were added, because the clock of the producer may have been set back.
    */
   #sort(line: Place[]): void {
-    let floorMs = 0;
-    for (const place of line) {
-      place.timeMs = Math.max(place.timeMs, ...this.#offersOf(place).map(({ newestMs }) => newestMs));
-      if (place.wasWritten) floorMs = place.timeMs = Math.max(floorMs, place.timeMs);
-    }
-    const held = line.splice(line.findLastIndex(({ queue }) => !queue.isHeld) + 1);
-    const ranked = held.map((place) => ({ place, rank: this.#rankOf(place) }));
-    for (const { place } of ranked.sort((a, b) => a.rank - b.rank)) line.push(place);
+    const floors = new Map<boolean, number>();
+    const ranked = line.map((place) => {
+      const rank = Math.max(this.#rankOf(place), floors.get(place.wasWritten) ?? 0);
+      floors.set(place.wasWritten, rank);
+      return { place, rank };
+    });
+    // While the offers are renewed, that of the producer may be from before its restart. Afterwards, it proves that its log is the newest.
+    const current = line.find((place) => this.#isWritten(place));
+    if (current !== undefined && !line.some(({ isEndOutdated }) => isEndOutdated))
+      for (const { timeMs } of line) current.timeMs = Math.max(current.timeMs, timeMs);
+    const firstHeld = line.findLastIndex(({ queue }) => !queue.isHeld) + 1;
+    for (const [index, place] of inOrder(ranked.slice(firstHeld)).entries()) line[firstHeld + index] = place;
   }
 
+  /** Updates a place from the offers of its log, and returns a number that is higher for later logs. */
   #rankOf(place: Place): number {
-    if (this.#isWritten(place)) return Number.MAX_VALUE;
-    // An empty copy is one that a mirror has only just begun.
-    return place.timeMs || (this.#offersOf(place).length > 0 ? Number.MAX_SAFE_INTEGER : 0);
+    const offers = this.#offersOf(place);
+    const isWritten = offers.some(({ isOwn }) => isOwn);
+    place.wasWritten ||= isWritten;
+    place.timeMs = Math.max(place.timeMs, ...offers.map(({ newestMs }) => newestMs));
+    if (isWritten) return Number.MAX_VALUE;
+    const isNewCopy = place.timeMs === 0 && !place.wasWritten && offers.length > 0;
+    return isNewCopy ? Number.MAX_SAFE_INTEGER : place.timeMs;
   }
 
   #offersOf({ queue: { identity } }: Followed): LogOffer[] {
@@ -199,4 +211,8 @@ export class LogOrder {
 
 function producerOf({ queue }: Followed): PeerId {
   return queue.identity.producer;
+}
+
+function inOrder(ranked: readonly { readonly place: Place; readonly rank: number }[]): Place[] {
+  return ranked.toSorted((a, b) => a.rank - b.rank).map(({ place }) => place);
 }

@@ -43,10 +43,10 @@ export function syncSource(options: SyncSourceOptions): SyncSource {
       for (const { peer, version } of tombstones) {
         const rumour = { kind: 'dead', peer, version, by: from } as const;
         if (detector.receive(rumour) === 'stale') continue;
-        // Only a newer entry removes the tombstone, so another peer that still runs has to receive the rumour.
+        // A peer that still runs must receive the rumour to refute it. If the peer has ended, the neighbours may have missed the rumour, too.
         scope.after(jitter(runtime, RUMOUR_DELAY_MS, 0.9), () => {
           const held = state.get(peer)?.entry.version;
-          if (held !== undefined && compareVersions(held, version) <= 0)
+          if (held === undefined || compareVersions(held, version) <= 0)
             gossip.publish({ kind: 'rumour', rumour });
         });
       }

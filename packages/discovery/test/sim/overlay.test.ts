@@ -55,10 +55,11 @@ describe('the overlay', { timeout: 120_000 }, () => {
 
   it('is repaired after a third of the nodes have crashed at once', async () => {
     await inWorld({ seed: 'a third' }, async (world) => {
-      const nodes = await settled(world, isLongSimulation ? 60 : 30);
+      // With this seed, the crash cuts four nodes off from gossip. Three of them learn of it by syncs, and must inform the fourth.
+      const nodes = await settled(world, 60);
       for (const [index, { host }] of nodes.entries()) if (index % 3 === 0) host.crash();
       const left = nodes.filter((_, index) => index % 3 !== 0);
-      await world.until(() => knowEachOther(left), { withinMs: 10_000, everyMs: 20 });
+      await world.until(() => knowEachOther(left), { withinMs: 5_000, everyMs: 20 });
       await world.sleep(10_000);
       expectBounded(left);
     });

@@ -53,7 +53,7 @@ describe('the overlay', { timeout: 120_000 }, () => {
     },
   );
 
-  it('is repaired after a third of the nodes have crashed at once', async () => {
+  it('is repaired after a third of the nodes have crashed at once', { tags: 'slow' }, async () => {
     await inWorld({ seed: 'a third' }, async (world) => {
       // With this seed, the crash cuts four nodes off from gossip. Three of them learn of it by syncs, and must inform the fourth.
       const nodes = await settled(world, 60);

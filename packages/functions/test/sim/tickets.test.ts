@@ -198,41 +198,45 @@ it('a call that one handler refuses waits for the ticket check of another one', 
     expect(await caller.functions.caller(Read, { ticketRules: rules })(0)).toBe(2);
   }));
 
-it('a handler lets other events run while it verifies the tickets of many callers again, but starts none of their queued calls', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { server } = await startNodes(world, 'server');
-    let verify = (): boolean => true;
-    const rules = ticketRules({ signature: 'pass', class: uniqueId('pass'), isValid: () => verify() });
-    let running = 0;
-    const finished = Promise.withResolvers<number>();
-    const run = (request: number): Promise<number> => {
-      running++;
-      return request === 39 ? finished.promise : new Promise(() => {});
-    };
-    server.functions.handler(Read, run, { ticketRules: rules, maxConcurrentPerCaller: 1 });
-    const calls: Promise<unknown>[] = [];
-    for (let index = 0; index < 40; index++) {
-      const node = await startNode(world, world.host(`caller${index}`));
-      giveTicket(node, 'pass', 3_600_000);
-      const read = node.functions.caller(Read, { timeoutMs: 600_000 });
-      // The call of the last caller ends during the review, and makes room for its next one.
-      if (index === 39) read(39).catch(() => {});
-      calls.push(read(0).catch(String));
-      await world.until(() => running === index + 1);
-    }
-    await world.sleep(100);
-    const work = workPerTurn(server.host.runtime, 0.5);
-    verify = () => {
-      work.count();
-      finished.resolve(0);
-      return false;
-    };
-    rules.recheck();
-    const outcomes = await Promise.race([Promise.all(calls.slice(0, 39)), world.sleep(100)]);
-    expect(outcomes).toEqual(Array(39).fill(expect.stringContaining('ticket')));
-    expect(running).toBe(40);
-    expect(work.max).toBeLessThan(40);
-  }));
+it(
+  'a handler lets other events run while it verifies the tickets of many callers again, but starts none of their queued calls',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { server } = await startNodes(world, 'server');
+      let verify = (): boolean => true;
+      const rules = ticketRules({ signature: 'pass', class: uniqueId('pass'), isValid: () => verify() });
+      let running = 0;
+      const finished = Promise.withResolvers<number>();
+      const run = (request: number): Promise<number> => {
+        running++;
+        return request === 39 ? finished.promise : new Promise(() => {});
+      };
+      server.functions.handler(Read, run, { ticketRules: rules, maxConcurrentPerCaller: 1 });
+      const calls: Promise<unknown>[] = [];
+      for (let index = 0; index < 40; index++) {
+        const node = await startNode(world, world.host(`caller${index}`));
+        giveTicket(node, 'pass', 3_600_000);
+        const read = node.functions.caller(Read, { timeoutMs: 600_000 });
+        // The call of the last caller ends during the review, and makes room for its next one.
+        if (index === 39) read(39).catch(() => {});
+        calls.push(read(0).catch(String));
+        await world.until(() => running === index + 1);
+      }
+      await world.sleep(100);
+      const work = workPerTurn(server.host.runtime, 0.5);
+      verify = () => {
+        work.count();
+        finished.resolve(0);
+        return false;
+      };
+      rules.recheck();
+      const outcomes = await Promise.race([Promise.all(calls.slice(0, 39)), world.sleep(100)]);
+      expect(outcomes).toEqual(Array(39).fill(expect.stringContaining('ticket')));
+      expect(running).toBe(40);
+      expect(work.max).toBeLessThan(40);
+    }),
+);
 
 it('calls that begin in the same turn as recheck go to a valid handler, and none to a revoked one', () =>
   inWorld({ seed: 1 }, async (world) => {

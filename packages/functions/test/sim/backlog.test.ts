@@ -61,7 +61,8 @@ describe('thousands of calls that wait at their caller', { tags: 'slow' }, () =>
   }, async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');
-      server.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1, maxQueued: 0 });
+      const run = vi.fn((ms: number) => world.sleep(ms));
+      server.functions.handler(Work, run, { maxConcurrent: 1, maxQueued: 0 });
       const work = caller.functions.caller(Work);
       const backlog = new AbortController();
       const options = { ...LONG, signal: backlog.signal };
@@ -72,6 +73,9 @@ describe('thousands of calls that wait at their caller', { tags: 'slow' }, () =>
       // Without the spreading, each call makes two attempts in a second.
       expect(attempts.mock.calls.length).toBeLessThan(10_000);
       const isShort = (call: unknown): boolean => (call as PendingCall).timeoutMs === 400;
+      // The handler stays full for the whole timeout only if it has just begun a call.
+      run.mockClear();
+      await world.until(() => run.mock.calls.length > 0);
       await Promise.allSettled([work(0, { timeoutMs: 400 })]);
       expect(attempts.mock.contexts.filter(isShort).length).toBeGreaterThan(2);
       backlog.abort();

@@ -55,7 +55,7 @@ export class WorkerLease {
   /** The epoch of the group in which the last confirmed renewal was applied. */
   #epoch: number | undefined;
   #active = 0;
-  readonly #leaving = new AbortController();
+  #isLeaving = false;
   /** The capacity that the group has registered. */
   #capacity = 0;
   #renewing: Promise<void> | undefined;
@@ -126,15 +126,12 @@ export class WorkerLease {
   /** Records the results of jobs. Jobs that end in the same turn of the event loop share a command. */
   complete(job: CompletedJob): Promise<unknown> {
     const bytes = JOB_BYTES + job[0].length + (job[2]?.length ?? 0);
-    if (bytes <= SMALL_RESULT_BYTES || this.#leaving.signal.aborted) return this.#completed.add(job, bytes);
+    if (bytes <= SMALL_RESULT_BYTES) return this.#completed.add(job, bytes);
     return this.#completeLarge(job, bytes);
   }
 
-  /** A worker that leaves sends its results at once, so that they precede the command that gives its jobs back. */
   async #completeLarge(job: CompletedJob, bytes: number): Promise<unknown> {
-    const release = await this.#options.results
-      .acquire(bytes, { signal: this.#leaving.signal })
-      .catch(() => undefined);
+    const release = await this.#options.results.acquire(bytes, { signal: this.signal });
     return await this.#completed.add(job, bytes).finally(release);
   }
 
@@ -157,12 +154,12 @@ export class WorkerLease {
   }
 
   get #isOutdated(): boolean {
-    return !this.#leaving.signal.aborted && this.#capacity !== this.#options.capacity();
+    return !this.#isLeaving && this.#capacity !== this.#options.capacity();
   }
 
   /** Gives back all jobs except those that are still being processed, and gets no more. */
   async leave(unfinished: readonly string[], signal: AbortSignal = this.signal): Promise<void> {
-    this.#leaving.abort();
+    this.#isLeaving = true;
     this.#completed.flush();
     const operation = { type: 'leaveWorker', worker: this.id, unfinished } as const;
     await this.#writer.run([operation], { signal });
@@ -172,7 +169,7 @@ export class WorkerLease {
     this.#expiry?.cancel();
     this.#renewal?.cancel();
     this.#lost.abort(cause);
-    this.#leaving.abort(cause);
+    this.#isLeaving = true;
   }
 
   async #renew(): Promise<void> {
@@ -199,11 +196,9 @@ export class WorkerLease {
     // Renewals do not wait, because the lease could end.
     while (isNew && assignedJobs.pause !== undefined) await assignedJobs.pause;
     // The command that removes the worker may have been sent in the meantime.
-    if (this.signal.aborted || (isNew && this.#leaving.signal.aborted)) return;
+    if (this.signal.aborted || (isNew && this.#isLeaving)) return;
     const [sentAtMs, sentAtWallMs] = [runtime.now(), runtime.wallNow()];
-    const capacity = this.#leaving.signal.aborted
-      ? 0
-      : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
+    const capacity = this.#isLeaving ? 0 : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
     const { isPaused, table } = this.#writer.store as JobStore;
     const ready = isPaused ? 0 : table.count('ready');
     if (capacity > this.#capacity) void assignedJobs.spendItems(Math.min(capacity - this.#capacity, ready));

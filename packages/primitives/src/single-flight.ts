@@ -13,12 +13,18 @@ interface SharedCall<T> {
 /** Combines simultaneous calls for the same key into one. The call is aborted when no caller waits for it any more. */
 export class SingleFlight<T> {
   readonly #calls = new Map<string, SharedCall<T>>();
+  readonly #describe: (key: string) => string;
+
+  /** @param describe names the work for a key, in the error of an aborted caller. */
+  constructor(describe = (key: string): string => `connecting to ${key}`) {
+    this.#describe = describe;
+  }
 
   async run(key: string, { signal }: WaitOptions, start: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const call = this.#calls.get(key) ?? this.#start(key, start);
     call.waiting++;
     try {
-      return await abortable(call.result, `connecting to ${key}`, { signal });
+      return await abortable(call.result, this.#describe(key), { signal });
     } finally {
       call.waiting--;
       if (call.waiting === 0) this.#end(key, call);

@@ -6,6 +6,7 @@ import {
   type Runtime,
   requireWaitOptions,
   type Scope,
+  SingleFlight,
   throwIfAborted,
   type WaitOptions,
   withTimeout,
@@ -29,6 +30,8 @@ import { Matches } from './subscribers/matches.ts';
 import { hasOthers } from './subscribers/peer-accounts.ts';
 import { Receivers } from './subscribers/receivers.ts';
 import type { Subscriber } from './subscribers/subscriber.ts';
+
+const FLUSHING = 'flushing a stream';
 
 interface FanoutOptions {
   readonly scope: Scope;
@@ -70,6 +73,8 @@ export class Fanout {
   readonly #congestion: Congestion;
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
+  /** By `#dispatchedTo`. Thousands of callers may flush the same data, and each wait visits all consumers. */
+  #flushes: SingleFlight<void> | undefined;
   #next: Sequence;
   /** End of the data that was passed to the consumers. If there is a journal, all of this data is persisted. */
   #dispatchedTo: Sequence;
@@ -303,16 +308,19 @@ export class Fanout {
     while (!this.#writer.isEmpty) this.seal();
   }
 
-  /** Resolves when all data accepted so far was handed to the connections of the consumers. */
-  async flushed(options?: WaitOptions): Promise<void> {
+  /** Resolves when all data accepted so far was handed to the connections of the consumers, and `afterwards` has resolved. */
+  async flushed(options: WaitOptions = {}, afterwards?: (options: WaitOptions) => unknown): Promise<void> {
     requireWaitOptions(options);
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
-    if (this.#journalWriter !== undefined)
-      await abortable(this.#journalWriter.settled(), 'flushing a stream', options);
-    throwIfAborted(options?.signal, 'flushing a stream');
-    const unflushed = [...this.#channels].filter(({ isFlushed }) => !isFlushed);
-    await Promise.all(unflushed.map((channel) => channel.flushed(options)));
+    if (this.#journalWriter !== undefined) await abortable(this.#journalWriter.settled(), FLUSHING, options);
+    throwIfAborted(options.signal, FLUSHING);
+    this.#flushes ??= new SingleFlight(() => FLUSHING);
+    await this.#flushes.run(String(this.#dispatchedTo), options, async (signal) => {
+      const unflushed = [...this.#channels].filter(({ isFlushed }) => !isFlushed);
+      await Promise.all(unflushed.map((channel) => channel.flushed({ signal })));
+      await afterwards?.({ signal });
+    });
   }
 
   /**

@@ -206,8 +206,7 @@ export class ProducerNode<In> {
   }
 
   flushed(options?: WaitOptions): Promise<void> {
-    const dispatched = this.#fanout().flushed(options);
-    return dispatched.then(() => this.#shares?.flushed(options));
+    return this.#fanout().flushed(options, (shared) => this.#shares?.flushed(shared));
   }
 
   /** Delivers the accepted data, ends the stream for its consumers after `turn`, and releases all resources. Called once. */

@@ -205,3 +205,56 @@ describe('a fanout whose consumers have different criteria', () => {
     expect(sessions.subscribers[1]?.link.stats.sentMessages).toBe(3);
   });
 });
+
+describe('concurrent flushes', () => {
+  /** Returns a fanout whose only link is flushed when the test resolves one of `waits`. */
+  function withSlowLink(scope: Scope) {
+    const fanout = createFanout(scope);
+    const waits: { readonly resolve: () => void; readonly signal: AbortSignal | undefined }[] = [];
+    vi.spyOn(subscribe(fanout, scope).link, 'flushed').mockImplementation(
+      ({ signal } = {}) => new Promise((resolve) => waits.push({ resolve, signal })),
+    );
+    void send(fanout);
+    return { fanout, waits };
+  }
+
+  it('of the same data visit each consumer once', async () => {
+    await using scope = createScope({ runtime: systemRuntime, name: 'producer', onError: fail });
+    const { fanout, waits } = withSlowLink(scope);
+    const flushes = Array.from({ length: 100 }, () => fanout.flushed());
+    await yieldNow(scope.runtime);
+    expect(waits).toHaveLength(1);
+    waits[0]?.resolve();
+    await Promise.all(flushes);
+  });
+
+  it('of later data do not end with an earlier flush', async () => {
+    await using scope = createScope({ runtime: systemRuntime, name: 'producer', onError: fail });
+    const { fanout, waits } = withSlowLink(scope);
+    const earlier = fanout.flushed();
+    await yieldNow(scope.runtime);
+    void send(fanout);
+    const onFlushed = vi.fn();
+    const later = fanout.flushed().then(onFlushed);
+    waits[0]?.resolve();
+    await earlier;
+    await yieldNow(scope.runtime);
+    expect(onFlushed).not.toHaveBeenCalled();
+    waits[1]?.resolve();
+    await later;
+  });
+
+  it('keep waiting for the links until the last of them is aborted', async () => {
+    await using scope = createScope({ runtime: systemRuntime, name: 'producer', onError: fail });
+    const { fanout, waits } = withSlowLink(scope);
+    const callers = [new AbortController(), new AbortController()];
+    const flushes = callers.map(({ signal }) => fanout.flushed({ signal }));
+    await yieldNow(scope.runtime);
+    for (const [index, caller] of callers.entries()) {
+      expect(waits[0]?.signal?.aborted).toBe(false);
+      caller.abort();
+      await expect(flushes[index]).rejects.toThrow('flushing a stream was aborted');
+    }
+    expect(waits[0]?.signal?.aborted).toBe(true);
+  });
+});

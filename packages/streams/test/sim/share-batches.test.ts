@@ -1,5 +1,5 @@
 import { workPerTurn } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { range } from '../support/traffic.ts';
@@ -82,6 +82,39 @@ it('a flush after a large block does not wait for later data', async () => {
       await flushed;
       expect(world.now - sinceMs).toBeLessThan(1_000);
     });
+});
+
+it('flushes that wait for a share end in order, and do not add work to each report of a member', async () => {
+  const clockReads = async (isFlushing: boolean): Promise<number> => {
+    let reads = 0;
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, workerNode } = await startNodes(world, 'producerNode', 'workerNode');
+      const Numbers = stream<number>('numbers');
+      const producer = producerNode.streams.producer(Numbers);
+      let received = 0;
+      const work = async (): Promise<void> => {
+        for await (const _ of workerNode.streams.consumer(Numbers, { share: 'workers' })) {
+          received++;
+          await world.sleep(200);
+        }
+      };
+      void Promise.all(range(0, 10).map(work));
+      await producer.when().subscribed().minimumOf(10);
+      using now = vi.spyOn(producerNode.host.runtime, 'now');
+      const flushed: number[] = [];
+      for (const n of range(0, 200)) {
+        await producer.send(n);
+        if (isFlushing) void producer.flushed().then(() => flushed.push(n));
+        await world.sleep(1);
+      }
+      expect(flushed.length).toBeLessThan(50);
+      while (received < 200) await world.sleep(200);
+      expect(flushed).toEqual(range(0, isFlushing ? 200 : 0));
+      reads = now.mock.calls.length;
+    });
+    return reads;
+  };
+  expect(await clockReads(true)).toBeLessThan(1.5 * (await clockReads(false)));
 });
 
 it('a burst for many shares lets other events of the producer run, and reaches each share in order', () =>

@@ -7,7 +7,6 @@ import {
   type Timer,
   type TimeSlices,
   type WaitOptions,
-  waitFor,
 } from '@mosaik/primitives';
 import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../../codes.ts';
@@ -26,6 +25,7 @@ import {
 } from '../../wire/messages.ts';
 import { BATCH_MAX } from './batch-size.ts';
 import { RejectedData } from './rejected-data.ts';
+import { ShareFlushes, type ShareProgress } from './share-flushes.ts';
 import { blockOf, type ShareEntry, type ShareMember } from './share-member.ts';
 
 /** Time for which the data of a share waits for a member if there is none. */
@@ -90,8 +90,7 @@ export class Share {
   #next: Sequence;
   /** Data that no further member gets. The members have not received a gap for it yet. */
   readonly #abandoned: Sequence[] = [];
-  /** Called after each distribution, and when the share ends. */
-  readonly #onProgress = new Set<() => void>();
+  readonly #flushes: ShareFlushes;
   readonly #time = { ms: 0 };
   #takenMessages = 0;
   #lostFrom: Sequence | undefined;
@@ -104,6 +103,7 @@ export class Share {
 
   constructor(options: ShareOptions) {
     this.#options = options;
+    this.#flushes = new ShareFlushes(options.scope, HUNG_MS / 10, () => this.#progress());
     this.#next = options.first;
     this.#sentAtMs = options.scope.runtime.now();
     this.#lostFrom = options.lostFrom;
@@ -140,26 +140,20 @@ export class Share {
 
   /** Resolves when the data that was sent to the share so far was given to members, or the share has ended. */
   flushed(options?: WaitOptions): Promise<void> {
-    const sentMessages = this.#options.sentMessages();
-    let end: Sequence | undefined;
-    return waitFor<void>('flushing a stream', options?.signal, (resolve) => {
-      const check = (): void => {
-        if (this.#takenMessages >= sentMessages) end ??= this.#next;
-        // Rejected data may be invalid for all members, and wait only for one that hangs.
-        const hasHung = [...this.members].some(({ busyMs }) => busyMs >= HUNG_MS);
-        const left = [this.#waiting[0], hasHung ? undefined : this.#rejected.first];
-        const isBefore = (entry: ShareEntry | undefined): boolean =>
-          entry !== undefined && entry.sequence < (end ?? 0);
-        if (this.#isOver || (end !== undefined && !left.some(isBefore))) resolve();
-      };
-      this.#onProgress.add(check);
-      const timer = this.#options.scope.every(HUNG_MS / 10, check);
-      check();
-      return () => {
-        timer.cancel();
-        this.#onProgress.delete(check);
-      };
-    });
+    return this.#flushes.wait(this.#options.sentMessages(), options);
+  }
+
+  #progress(): ShareProgress {
+    const all = Number.POSITIVE_INFINITY;
+    if (this.#isOver) return { messages: all, next: this.#next, firstLeft: all };
+    const rejected = this.#rejected.first;
+    // Rejected data may be invalid for all members, and wait only for one that hangs.
+    const hasHung = rejected !== undefined && this.members.values().some(({ busyMs }) => busyMs >= HUNG_MS);
+    const firstLeft = Math.min(
+      this.#waiting[0]?.sequence ?? all,
+      hasHung ? all : (rejected?.sequence ?? all),
+    );
+    return { messages: this.#takenMessages, next: this.#next, firstLeft };
   }
 
   /** Ends the share although its members have not processed all data. */
@@ -287,7 +281,7 @@ export class Share {
   }
 
   #reportProgress(): void {
-    for (const check of this.#onProgress) check();
+    this.#flushes.check();
     this.#wake?.();
   }
 
@@ -336,7 +330,7 @@ export class Share {
     if (!this.members.delete(member)) return;
     if (this.#idle.includes(member)) this.#idle.splice(this.#idle.indexOf(member), 1);
     this.#checked.clear();
-    this.#rejected.dropRejectedBy([...this.members]);
+    if (this.#rejected.first !== undefined) this.#rejected.dropRejectedBy([...this.members]);
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());

@@ -10,6 +10,7 @@ import {
   InvalidArgumentError,
   jitter,
   onAbort,
+  setNewest,
   type Timer,
   TurnBudget,
   toError,
@@ -29,6 +30,12 @@ const CRON_RULES = { fixedTimeRule: 'no-wildcard' } as const;
 /** The time zones that were checked. A check takes a third of the time of `schedule()`. */
 const validZones = new Set<string>();
 const VALID_ZONES_MAX = 1_024;
+
+/** The latest results of {@link nextRun}. Thousands of schedules may have the same timing, such as one for each tenant. */
+const recentRuns = new Map<string, number | null>();
+const RECENT_RUNS_MAX = 1_024;
+
+type Timing = Pick<Schedule, 'cron' | 'timeZone' | 'afterMs'>;
 
 const log = createLog('queues');
 
@@ -59,11 +66,17 @@ function requireTimeZone(timeZone: string): void {
 }
 
 /** Returns the first time of a schedule after `afterMs`, in ms since the Unix epoch, or null if there is none. */
-export function nextRun({
-  cron,
-  timeZone,
-  afterMs,
-}: Pick<Schedule, 'cron' | 'timeZone' | 'afterMs'>): number | null {
+export function nextRun(schedule: Timing): number | null {
+  // The library ignores fractions of a second.
+  const key = JSON.stringify([schedule.cron, schedule.timeZone, Math.floor(schedule.afterMs / 1_000)]);
+  const known = recentRuns.get(key);
+  if (known !== undefined) return known;
+  const nextMs = computeNextRun(schedule);
+  setNewest(recentRuns, key, nextMs, RECENT_RUNS_MAX);
+  return nextMs;
+}
+
+function computeNextRun({ cron, timeZone, afterMs }: Timing): number | null {
   if (timeZone !== null && isAlwaysSkipped(cron, timeZone, afterMs)) return null;
   const job = new Cron(cron, {
     paused: true,

@@ -94,6 +94,26 @@ it('a map writes few checkpoints for a long entry after a shorter one has expire
     expect(group?.stats.log.applied).toBeLessThan(70);
   }));
 
+it('maps whose long entries were written at different times write their checkpoints together, every 10 s', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, groups } = await startNode(world, 'node');
+    for (let index = 0; index < 20; index++) {
+      const sessions = await collections.open(map<number>(`map ${index}`), { consensus: { founders: 1 } });
+      await sessions.set('ada', 1, { forMs: 3 * MINUTE_MS });
+      await world.sleep(500);
+    }
+    const applied = (): number =>
+      groups.joined.values().reduce((sum, { stats }) => sum + stats.log.applied, 0);
+    const first = applied();
+    let busySeconds = 0;
+    for (let second = 0; second < 60; second++) {
+      const before = applied();
+      await world.sleep(1_000);
+      if (applied() > before) busySeconds++;
+    }
+    expect({ busySeconds, checkpoints: applied() - first }).toEqual({ busySeconds: 12, checkpoints: 20 * 6 });
+  }));
+
 it('a long lock of a killed process is freed although later processes end sooner', () =>
   inWorld({ seed: 1 }, async (world) => {
     const host = world.host('node');

@@ -10,6 +10,10 @@ const SHORT_MS = 60_000;
 const CHECKPOINTS = 20;
 const INTERVAL_MIN_MS = 10_000;
 const INTERVAL_MAX_MS = 600_000;
+/** Checkpoints are due at multiples of this time, so that those of many groups share wakeups and packets. */
+const GRID_MS = 5_000;
+/** Maximum delay of a checkpoint by the grid. Without it, a timer that fires early would move the next checkpoint by a whole step. */
+const GRID_DELAY_MS = 100;
 /** Maximum number of marks in a checkpoint. Older ones are further apart. */
 const MARKS_MAX = 64;
 /** A checkpoint makes the deadlines obsolete if it shows that leases are older by more than this. */
@@ -106,11 +110,12 @@ export class LeaseAges {
     const { runtime } = this.#replica;
     const nowMs = runtime.now();
     const wantedMs = Math.min(this.#shortest.forMs / CHECKPOINTS, INTERVAL_MAX_MS, nowMs - this.#startedAtMs);
-    const delayMs = Math.max(INTERVAL_MIN_MS, wantedMs);
-    if (this.#timer !== undefined && nowMs + delayMs >= this.#timerAtMs) return;
+    const latestMs = nowMs + Math.max(INTERVAL_MIN_MS, wantedMs) + GRID_DELAY_MS;
+    const atMs = latestMs - (latestMs % GRID_MS);
+    if (this.#timer !== undefined && atMs >= this.#timerAtMs) return;
     this.#timer?.cancel();
-    this.#timerAtMs = nowMs + delayMs;
-    this.#timer = runtime.setTimer(delayMs, () => untraced(() => this.#onDue()));
+    this.#timerAtMs = atMs;
+    this.#timer = runtime.setTimer(atMs - nowMs, () => untraced(() => this.#onDue()));
   }
 
   #onDue(): void {

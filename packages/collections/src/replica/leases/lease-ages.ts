@@ -93,8 +93,10 @@ export class LeaseAges {
     this.#known = undefined;
     if (stored === undefined || checkpoint === undefined) return false;
     const [clockMs, marks] = checkpoint;
-    this.#known = { lineage: state.lineage, at: stored.at, originMs: runtime.now() - clockMs, marks };
-    return this.#known.originMs < (before?.originMs ?? Number.POSITIVE_INFINITY) - GAIN_MIN_MS;
+    const nowMs = runtime.now();
+    this.#known = { lineage: state.lineage, at: stored.at, originMs: nowMs - clockMs, marks };
+    // The very first checkpoint has measured no time, so it must not cause a scan of all leases.
+    return this.#known.originMs < (before?.originMs ?? nowMs) - GAIN_MIN_MS;
   }
 
   close(): void {

@@ -203,11 +203,33 @@ export class ViewPositions {
 
   /** Whether all positions of a cursor are covered. Its oldest ended logs count as covered if they may have been dropped here. */
   covers(wanted: readonly CursorPosition[]): boolean {
+    return this.#firstUncovered(wanted) === undefined;
+  }
+
+  /**
+   * Returns a function with the result of {@link ViewPositions.covers}, for a wait that calls it after each datum. It reads all logs again only
+   * when the one that lagged has advanced far enough.
+   */
+  static checkOf(wanted: readonly CursorPosition[]): (positions: ViewPositions) => boolean {
+    let lagging: { readonly key: string; readonly next: Sequence } | undefined;
+    return (positions) => {
+      if (lagging !== undefined) {
+        // A log that is unknown to a state with dropped logs may count as covered.
+        const unknown = positions.#dropped === 0 ? 0 : lagging.next;
+        if ((positions.#positions.get(lagging.key)?.next ?? unknown) < lagging.next) return false;
+      }
+      const found = positions.#firstUncovered(wanted);
+      lagging = found && { key: keyOf(found), next: found.next };
+      return found === undefined;
+    };
+  }
+
+  #firstUncovered(wanted: readonly CursorPosition[]): CursorPosition | undefined {
     let old = this.#dropped === 0 ? 0 : wanted.filter(({ isOver }) => isOver).length - RECENT_LOGS;
-    return wanted.every((position) => {
+    return wanted.find((position) => {
       const isOld = position.isOver === true && old-- > 0;
       const next = this.#positions.get(keyOf(position))?.next;
-      return (next === undefined && isOld) || (next ?? 0) >= position.next;
+      return !(next === undefined && isOld) && (next ?? 0) < position.next;
     });
   }
 }

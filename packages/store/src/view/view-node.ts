@@ -165,10 +165,11 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     return {
       caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.failure, `the view ${name} is caught up`),
       reaches: (place) => {
-        const wanted = typeof place === 'number' ? place : checkCursor(place, this.#options.definition.id);
-        const covers = (): boolean =>
-          typeof wanted === 'number' ? this.offset >= wanted : this.#positions.covers(wanted.positions);
-        return conditionOf(covers, `the view ${name} reaches a place`);
+        const covers =
+          typeof place === 'number'
+            ? ({ offset }: ViewPositions): boolean => offset >= place
+            : ViewPositions.checkOf(checkCursor(place, this.#options.definition.id).positions);
+        return conditionOf(() => covers(this.#positions), `the view ${name} reaches a place`);
       },
     };
   }

@@ -1,6 +1,6 @@
 import { deriveId, runAtOnce, setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { ViewPositions } from '../../src/view/positions.ts';
 import { encodeSaved, isSamePlace, offerOf } from '../../src/view/snapshot.ts';
@@ -88,6 +88,31 @@ it('a view covers a cursor whose oldest logs it has dropped, but not one with a 
   expect(positions.covers(ended.slice(0, -1))).toBe(true);
   expect(positions.covers(ended)).toBe(false);
   expect(positions.covers(ended.slice(-1))).toBe(false);
+});
+
+it('a wait for a cursor reads all its logs again only when the one that lags has caught up', () => {
+  const running = endedLogs(100).map((position) => ({ ...position, isOver: false }));
+  const [first, last] = [running[0]!, running[99]!];
+  const positions = new ViewPositions(running);
+  const wanted = running.with(99, { ...last, next: 5 });
+  const isCovered = ViewPositions.checkOf(wanted);
+  using reads = vi.spyOn(wanted, 'find');
+  const results = [2, 3, 4, 5].map((next) => {
+    positions.set({ ...last, next });
+    return isCovered(positions);
+  });
+  expect([results, reads.mock.calls.length]).toEqual([[false, false, false, true], 2]);
+  // A restored state may have less of another log.
+  expect(isCovered(new ViewPositions(wanted.with(0, { ...first, next: 1 })))).toBe(false);
+});
+
+it('a wait for a cursor ends when the view drops the old log that it waits for', () => {
+  const ended = endedLogs(4_200);
+  const positions = new ViewPositions(ended);
+  const isCovered = ViewPositions.checkOf(ended.with(0, { ...ended[0]!, next: 3 }));
+  expect(isCovered(positions)).toBe(false);
+  positions.dropEnded({ cursor: { positions: ended.slice(100) } });
+  expect(isCovered(positions)).toBe(true);
 });
 
 it('snapshots are not compared if only one node has seen the end of a log, which changes the hash', () => {

@@ -2,7 +2,7 @@ import type { Storage } from '@mosaik/groups';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { list, type MapChange, map, type Notice, type WriteResult } from '../../src/index.ts';
+import { list, type MapChange, map, type Notice, space, type WriteResult } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
@@ -125,6 +125,18 @@ describe('the changes of a collection', () => {
       expect(from).toBeDefined();
       const again = await take(scores.changes({ from }), 4);
       expect(again.map((item) => ('key' in item ? item.key : item.type))).toEqual(['reset', 'a', 'b', 'c']);
+    }));
+
+  it('continue without a reset if only another collection of the space has had many changes', () =>
+    onNode(async ({ collections }) => {
+      const { scores, busy } = await collections.open(space('game', { scores: Scores, busy: map('busy') }));
+      const earlier = await scores.set('a', 1);
+      const latest = await scores.set('b', 2);
+      await busy.setAll(Array.from({ length: 3_000 }, (_, key) => [`${key}`, key]));
+      const [missing, current] = [earlier, latest].map(({ version }) => scores.changes({ from: version }));
+      await scores.set('c', 3);
+      expect(await take(missing!, 1)).toEqual([{ type: 'reset', includesAll: true }]);
+      expect(await take(current!, 1)).toMatchObject([{ type: 'set', key: 'c' }]);
     }));
 
   it('continue after a version', () =>

@@ -46,6 +46,8 @@ export class ChangeFeed {
   #recentBytes = 0;
   /** All changes after this position are in `#recent`. */
   #completeSince = Number.POSITIVE_INFINITY;
+  /** Position of the state that was received last as a whole. The changes that led to it are unknown. */
+  #replacedAt = Number.POSITIVE_INFINITY;
   #isClosed = false;
 
   /** @param state returns the state after the last event. */
@@ -75,6 +77,7 @@ export class ChangeFeed {
     const bytes = event.type === 'change' ? bytesOfChange(event.change) : 0;
     if (event.type === 'change') this.#keep(event.change, bytes);
     else this.#restart(event.type === 'removed' ? event.removal : event.after);
+    if (event.type === 'replaced') this.#replacedAt = event.after.at;
     for (const topic of this.#topicsOf(event)) {
       topic.unpublishedBytes += bytes;
       if (topic.unpublished.push(event) === 1) this.#changed.add(topic);
@@ -136,7 +139,7 @@ export class ChangeFeed {
     });
     const unsubscribe = this.#add(name, subscription);
     const isOurs = from?.lineage === this.#state().lineage;
-    if (from !== undefined) subscription.begin(isOurs ? this.#since(from) : undefined, from);
+    if (from !== undefined) subscription.begin(isOurs ? this.#since(name, from) : undefined, from);
     subscription.cancelOn(signals);
     if (this.#isClosed) subscription.end();
     return subscription;
@@ -160,14 +163,18 @@ export class ChangeFeed {
   }
 
   /** Returns the changes after a version, or undefined if some are no longer available. Includes all changes of an incomplete command. */
-  #since({ at, seen }: VersionContent): readonly StateChange[] | undefined {
+  #since(name: string, { at, seen }: VersionContent): readonly StateChange[] | undefined {
     const complete = seen === undefined ? at : at - 1;
-    if (complete < this.#completeSince || seen === 0) return undefined;
+    if (complete < this.#replacedAt || seen === 0) return undefined;
+    // Busy collections of the same space displace the recent changes. A reset would send all entries to each subscriber.
+    if ((this.#state().collections.get(name)?.changedAt ?? 0) <= complete) return [];
+    if (complete < this.#completeSince) return undefined;
     return this.#recent.filter((change) => change.at > complete);
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#replacedAt = Number.POSITIVE_INFINITY;
     this.endAll();
     // The program may keep its closed handle.
     this.#restart({ at: Number.POSITIVE_INFINITY });

@@ -235,7 +235,6 @@ class CollectionsNode implements Collections {
     const close = async (cause: unknown = HANDLE_CLOSED): Promise<void> => {
       isClosed = true;
       closing.abort(cause);
-      group.replica.notify(new Set(parts.map((part) => part.in)));
       if (this.#releases.spendItems() !== undefined) await this.#releases.admit();
       await group.replica.handles.end(process);
       await release();

@@ -118,8 +118,7 @@ function common<Reads, Change>({
     changes: (from) => changesOf(kind, options, from),
     when: () => {
       const { changedAt, lineage } = source;
-      const ended = (): Error | undefined => source.end();
-      const scope = { in: options.in, ended };
+      const scope = { in: options.in, owner: source };
       // The member changes when the group is joined again.
       const isOnline = (): boolean =>
         !options.isClosed() && !replica.closed.aborted && replica.group.when().online().isMet;
@@ -133,7 +132,7 @@ function common<Reads, Change>({
               : source.changedAt > positionIn(source.lineage, since);
           return replica.condition(`${name} has changed`, isChanged, scope);
         },
-        reaches: (version) => replica.reaches(version, ended),
+        reaches: (version) => replica.reaches(version, source),
       };
     },
     why() {
@@ -177,7 +176,7 @@ function signalsOf(handleClosed: AbortSignal, replica: CollectionsReplica): Pick
 class LiveSource implements Writer {
   readonly #replica: CollectionsReplica;
   readonly #name: string;
-  readonly #closed: AbortSignal;
+  readonly closed: AbortSignal;
   readonly #isClosed: () => boolean;
   /** The state in which `#found` was looked up. */
   #state: GroupState | undefined;
@@ -202,7 +201,7 @@ class LiveSource implements Writer {
     this.runtime = replica.runtime;
     this.#replica = replica;
     this.#name = name;
-    this.#closed = closed;
+    this.closed = closed;
     this.#isClosed = isClosed;
     this.#kind = kind;
     this.#commandLimits = commandLimits;
@@ -212,7 +211,7 @@ class LiveSource implements Writer {
   get live(): Live {
     const replica = this.#replica;
     this.#live ??= {
-      ...signalsOf(this.#closed, replica),
+      ...signalsOf(this.closed, replica),
       group: replica.group.id,
       label: metricLabelOf(replica.name, this.#name),
       get batchesPerRoundTrip() {
@@ -279,9 +278,7 @@ class LiveSource implements Writer {
 
   until(description: string, check: (store: EntryStore) => boolean, options: WaitOptions): Promise<void> {
     const isMet = (): boolean => check(this.store);
-    return this.#replica
-      .condition(description, isMet, { in: this.#name, ended: () => this.end() })
-      .wait(options);
+    return this.#replica.condition(description, isMet, { in: this.#name, owner: this }).wait(options);
   }
 
   run(
@@ -301,7 +298,7 @@ class LiveSource implements Writer {
 
   retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T> {
     this.#replica.guard.requireOutside();
-    return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, [options?.signal, this.#closed]);
+    return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, [options?.signal, this.closed]);
   }
 
   async #run(unsent: UnsentCommand, options: WaitOptions): Promise<Written> {
@@ -338,7 +335,7 @@ class LiveSource implements Writer {
   /** @throws {ClosedError} when the handle is closed, and an `InvalidArgumentError` inside a transaction. */
   requireOpen(): void {
     this.#replica.guard.requireOutside();
-    if (this.#isClosed()) throw closedError('the collection', this.#closed);
+    if (this.#isClosed()) throw closedError('the collection', this.closed);
   }
 
   /**
@@ -348,7 +345,7 @@ class LiveSource implements Writer {
   async #ready(command: UnsentCommand, options: WaitOptions, isBehind: boolean): Promise<void> {
     await this.until('the collection exists', () => this.#exists(), { signal: options.signal });
     const mustFollow = isBehind && this.#kind.convert !== undefined && !this.#replica.isMigrationStuck;
-    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options, () => this.end());
+    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options, this);
   }
 
   /** Whether a command contains values that the group cannot store yet. */
@@ -364,7 +361,7 @@ class LiveSource implements Writer {
   }
 
   end(): ClosedError | undefined {
-    if (this.#isClosed()) this.#endError ??= closedError('the collection', this.#closed);
+    if (this.#isClosed()) this.#endError ??= closedError('the collection', this.closed);
     return this.#endError;
   }
 }

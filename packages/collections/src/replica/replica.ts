@@ -38,7 +38,19 @@ import { commandOf, type UnsentCommand } from './writes.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
-type ConditionScope = { readonly in?: string; readonly ended?: (() => Error | undefined) | undefined };
+/** The handle with which a condition ends. Closing it wakes only its own waits, because each of thousands of requests may have a handle. */
+interface ConditionOwner {
+  readonly closed: AbortSignal;
+  /** Returns the error of the waits once the handle is closed. */
+  end(): Error | undefined;
+}
+
+interface ConditionScope {
+  readonly in?: string;
+  readonly owner?: ConditionOwner | undefined;
+  /** Returns a further reason for which the condition will no longer change. */
+  readonly ended?: () => Error | undefined;
+}
 
 const LINEAGE_BYTES = 4;
 const EMPTY = new GroupState();
@@ -71,6 +83,8 @@ export class CollectionsReplica {
   readonly #closed = new AbortController();
   readonly #closing = new AbortController();
   #group: CollectionsGroup | undefined;
+  /** Each wait reads it after each change. Creating it would take most of that time. */
+  #online: Condition | undefined;
   /** One error for all waits, because creating thousands would block the event loop. */
   #closedError: ClosedError | undefined;
   #isSuspended = false;
@@ -153,9 +167,9 @@ export class CollectionsReplica {
   }
 
   /** Resolves when all nodes have the version of this node's definition, and have converted the values. */
-  async migrated(options: WaitOptions, ended?: () => Error | undefined): Promise<void> {
+  async migrated(options: WaitOptions, owner?: ConditionOwner): Promise<void> {
     this.#migrations.begin();
-    const migrated = this.condition(this.#migrationGoal, () => this.isMigrated, { ended });
+    const migrated = this.condition(this.#migrationGoal, () => this.isMigrated, { owner });
     await migrated.wait({ signal: options.signal }).finally(() => this.#migrations.end());
   }
 
@@ -186,8 +200,9 @@ export class CollectionsReplica {
     this.#hasAnyVersion = options.hasAnyVersion;
     this.#isSuspended = false;
     this.failure = undefined;
-    group.log().subscribe(() => this.#flush());
     const when = group.when();
+    this.#online = when.online();
+    group.log().subscribe(() => this.#flush());
     const review = (): void => {
       options.onFailed();
       const { ended } = when.online();
@@ -284,27 +299,29 @@ export class CollectionsReplica {
   }
 
   /** A condition on the state, or only on the collection `in`. It ends when this node closes the collections, or with the group. */
-  condition(description: string, check: () => boolean, { ended, in: name }: ConditionScope = {}): Condition {
+  condition(description: string, check: () => boolean, scope: ConditionScope = {}): Condition {
+    const { in: name, owner, ended } = scope;
     const condition = createCondition({
       description,
       check,
-      subscribe: (listener) => this.subscribe(listener, name),
+      subscribe: (listener) => this.#listeners.add(listener, name, owner?.closed),
       ended: () =>
+        owner?.end() ??
         ended?.() ??
         this.#closedError ??
         this.failure ??
-        (this.#isSuspended ? undefined : this.group.when().online().ended),
+        (this.#isSuspended ? undefined : this.#online?.ended),
     });
     return conditionEndingLater(this.runtime, condition);
   }
 
   /** Met once reads show a version. */
-  reaches(version: Version, ended: () => Error | undefined): Condition {
+  reaches(version: Version, owner: ConditionOwner): Condition {
     const { lineage, at } = positionOf(version);
     const isOurs = (): boolean => this.state.lineage === lineage;
     return this.condition(`version ${version} is reached`, () => isOurs() && this.state.at >= at, {
-      ended: () =>
-        ended() ?? (isOurs() || !this.#isLineageConfirmed() ? undefined : new VersionRevertedError(version)),
+      owner,
+      ended: () => (isOurs() || !this.#isLineageConfirmed() ? undefined : new VersionRevertedError(version)),
     });
   }
 
@@ -381,8 +398,8 @@ export class CollectionsReplica {
     this.#listeners.notifyTouched(this.#shown?.state);
   }
 
-  /** Makes all waits check their conditions again. With names, leaves out the waits for other collections. */
-  notify(names?: ReadonlySet<string>): void {
-    this.#listeners.notify(names);
+  /** Makes all waits check their conditions again. */
+  notify(): void {
+    this.#listeners.notify();
   }
 }

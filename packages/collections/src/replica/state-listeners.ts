@@ -1,4 +1,4 @@
-import { safeListener } from '@mosaik/primitives';
+import { onAbort, safeListener } from '@mosaik/primitives';
 import type { GroupState } from '../state/group-state.ts';
 
 /** Receives the names of the collections that commands may have changed. Undefined if anything may have changed. */
@@ -19,14 +19,16 @@ export class StateListeners {
   readonly #byName = new Map<string | undefined, Set<Entry>>();
   #added = 0;
 
-  /** Returns a function that removes the listener. With a name, commands for other collections do not notify it. */
-  add(listener: StateListener, name: string | undefined): () => void {
+  /** Returns a function that removes the listener. With a name, commands for other collections do not notify it. `closed` notifies it when it fires. */
+  add(listener: StateListener, name: string | undefined, closed?: AbortSignal): () => void {
     // An error would make the later listeners miss the change.
     const entry = { listener: safeListener(listener), order: this.#added++ };
     const sameName = this.#byName.get(name) ?? new Set();
     this.#byName.set(name, sameName.add(entry));
     this.#all.add(entry);
+    const cancel = onAbort(closed, () => entry.listener(undefined));
     return () => {
+      cancel();
       this.#all.delete(entry);
       if (sameName.delete(entry) && sameName.size === 0) this.#byName.delete(name);
     };

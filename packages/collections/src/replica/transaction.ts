@@ -97,9 +97,9 @@ export class Transactions {
 
   async #untilReady(signal: AbortSignal | undefined): Promise<void> {
     const { replica, closed } = this.#options;
-    const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
+    const end = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
     await replica
-      .condition('the collections of the space exist', () => this.#isComplete(), { ended })
+      .condition('the collections of the space exist', () => this.#isComplete(), { owner: { closed, end } })
       .wait({ signal });
     while (replica.tied.restoring !== undefined && !closed.aborted)
       await abortable(replica.tied.restoring, 'adding entries again', { signal });

@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { lock, map, once, space } from '../../src/index.ts';
 import { CollectionsReplica } from '../../src/replica/replica.ts';
 import type { GroupState } from '../../src/state/group-state.ts';
+import { positionOf, versionOf } from '../../src/version.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const Shop = space('shop', {
@@ -68,6 +69,32 @@ describe('a further handle of a space', () => {
       const alone = await readsOf(use);
       for (const name of Object.keys(parts)) large[name]!.value().catch(() => {});
       expect(await readsOf(use)).toBe(alone);
+    }));
+
+  it('closes without checking the waits of other handles for the same collection', () =>
+    onNode(async ({ collections }) => {
+      const shop = await collections.open(Shop);
+      const use = async () => (await collections.open(Shop)).close();
+      const alone = await readsOf(use);
+      const waits = Array.from({ length: 50 }, () => shop.stock.when().changed().wait());
+      expect(await readsOf(use)).toBe(alone);
+      await shop.stock.set('tea', 1);
+      await Promise.all(waits);
+    }));
+
+  it('ends all kinds of its own waits when it closes beside an open one', () =>
+    onNode(async ({ collections }) => {
+      await using _other = await collections.open(Shop);
+      const shop = await collections.open(Shop);
+      const { version } = await shop.stock.set('tea', 1);
+      const when = shop.stock.when();
+      const future = versionOf({ ...positionOf(version), at: 1e9 });
+      const waits = [when.changed(), when.reaches(future), shop.owner.value()];
+      const ended = Promise.allSettled(waits);
+      const offline = when.offline().wait();
+      await shop.close();
+      await offline;
+      expect(await ended).toMatchObject(waits.map(() => ({ reason: { code: 'ERR_CLOSED' } })));
     }));
 
   it('sends the writes that wait for its new collections in their order', () =>

@@ -325,7 +325,6 @@ export class Replica {
     const isResumed = applier.isMidEntry;
     applier.apply(entries, () => runtime.now() - beganAtMs >= sliceMs);
     this.#slowSinceMs = isResumed || applier.isMidEntry ? (this.#slowSinceMs ?? beganAtMs) : undefined;
-    void applying.spendMs(runtime.now() - beganAtMs);
     const count = applier.applied.index - this.#applied;
     for (const entry of this.#unapplied.splice(0, count)) {
       this.#appliedBytes += entry.data.length;
@@ -335,6 +334,8 @@ export class Replica {
     raft.appliedTo(this.#applied);
     // The observer may take a snapshot.
     if (!applier.isMidEntry) observer.onApplied(this.#applied);
+    // Includes the listeners. Thousands of waits take longer than a command.
+    void applying.spendMs(runtime.now() - beganAtMs);
     // The core may now return entries that it held back until these were applied.
     if (this.#unapplied.length > 0) this.#yield();
     this.poke();

@@ -53,11 +53,16 @@ describe.each(offers)('%s from other members', (_, offer) => {
 
 describe('a replica that works without waiting for other members or a disk', () => {
   it.for([
-    { applyMs: 0, expected: 127 },
-    { applyMs: 2, expected: 3 },
+    { applyMs: 0, listenMs: 0, expected: 127 },
+    { applyMs: 2, listenMs: 0, expected: 3 },
+    { applyMs: 0, listenMs: 2, expected: 3 },
   ])(
-    'lets other events run after $expected entries if applying each takes $applyMs ms',
-    async ({ applyMs, expected }) => {
+    'lets other events run after $expected entries if applying each takes $applyMs ms, and its listeners $listenMs ms',
+    async ({ applyMs, listenMs, expected }) => {
+      let listenedMs = 0;
+      const onApplied = (): void => {
+        listenedMs += listenMs;
+      };
       const applied = { index: 0, term: 0 };
       const yielded = Promise.withResolvers<number>();
       const takeOutput = () => {
@@ -67,10 +72,13 @@ describe('a replica that works without waiting for other members or a disk', () 
       const options = {
         raft: { takeOutput, appliedTo: () => {} },
         applier: { applied, apply: () => applied.index++ },
-        observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: yielded.reject },
+        observer: { beforeOutput: () => {}, onApplied, onFailed: yielded.reject },
         pauseEvery: 1_000,
         bytesUntilPause: () => 0,
-        ...timed({ now: () => applied.index * applyMs, yieldTo: () => yielded.resolve(applied.index) }),
+        ...timed({
+          now: () => applied.index * applyMs + listenedMs,
+          yieldTo: () => yielded.resolve(applied.index),
+        }),
       };
       new Replica(options as unknown as ReplicaOptions).poke();
       expect(await yielded.promise).toBe(expected);

@@ -32,6 +32,7 @@ import { Receivers } from './subscribers/receivers.ts';
 import type { Subscriber } from './subscribers/subscriber.ts';
 
 const FLUSHING = 'flushing a stream';
+const UNSHARED_FLUSH_MAX = 2;
 
 interface FanoutOptions {
   readonly scope: Scope;
@@ -74,7 +75,7 @@ export class Fanout {
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
   /** By `#dispatchedTo`. Thousands of callers may flush the same data, and each wait visits all consumers. */
-  #flushes: SingleFlight<void> | undefined;
+  #flushes: SingleFlight<unknown> | undefined;
   #next: Sequence;
   /** End of the data that was passed to the consumers. If there is a journal, all of this data is persisted. */
   #dispatchedTo: Sequence;
@@ -308,19 +309,21 @@ export class Fanout {
     while (!this.#writer.isEmpty) this.seal();
   }
 
-  /** Resolves when all data accepted so far was handed to the connections of the consumers, and `afterwards` has resolved. */
-  async flushed(options: WaitOptions = {}, afterwards?: (options: WaitOptions) => unknown): Promise<void> {
+  /** Resolves when all data accepted so far was handed to the connections of the consumers. */
+  async flushed(options: WaitOptions = {}): Promise<void> {
     requireWaitOptions(options);
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     if (this.#journalWriter !== undefined) await abortable(this.#journalWriter.settled(), FLUSHING, options);
     throwIfAborted(options.signal, FLUSHING);
-    this.#flushes ??= new SingleFlight(() => FLUSHING);
-    await this.#flushes.run(String(this.#dispatchedTo), options, async (signal) => {
+    const flush = (signal: AbortSignal | undefined): Promise<unknown> => {
       const unflushed = [...this.#channels].filter(({ isFlushed }) => !isFlushed);
-      await Promise.all(unflushed.map((channel) => channel.flushed({ signal })));
-      await afterwards?.({ signal });
-    });
+      return Promise.all(unflushed.map((channel) => channel.flushed({ signal })));
+    };
+    // Sharing a wait takes as long as flushing a few consumers.
+    if (this.#channels.size <= UNSHARED_FLUSH_MAX) return void (await flush(options.signal));
+    this.#flushes ??= new SingleFlight(() => FLUSHING);
+    await this.#flushes.run(String(this.#dispatchedTo), options, flush);
   }
 
   /**

@@ -206,7 +206,9 @@ export class ProducerNode<In> {
   }
 
   flushed(options?: WaitOptions): Promise<void> {
-    return this.#fanout().flushed(options, (shared) => this.#shares?.flushed(shared));
+    const dispatched = this.#fanout().flushed(options);
+    // Callers do not share this wait, because data returns to a flushed share when a member leaves.
+    return dispatched.then(() => this.#shares?.flushed(options));
   }
 
   /** Delivers the accepted data, ends the stream for its consumers after `turn`, and releases all resources. Called once. */

@@ -207,9 +207,10 @@ describe('a fanout whose consumers have different criteria', () => {
 });
 
 describe('concurrent flushes', () => {
-  /** Returns a fanout whose only link is flushed when the test resolves one of `waits`. */
+  /** Returns a fanout with many consumers, one of whose links is flushed when the test resolves one of `waits`. */
   function withSlowLink(scope: Scope) {
     const fanout = createFanout(scope);
+    for (let count = 1; count < CONSUMERS; count++) subscribe(fanout, scope);
     const waits: { readonly resolve: () => void; readonly signal: AbortSignal | undefined }[] = [];
     vi.spyOn(subscribe(fanout, scope).link, 'flushed').mockImplementation(
       ({ signal } = {}) => new Promise((resolve) => waits.push({ resolve, signal })),

@@ -117,6 +117,32 @@ it('flushes that wait for a share end in order, and do not add work to each repo
   expect(await clockReads(true)).toBeLessThan(1.5 * (await clockReads(false)));
 });
 
+it('a flush waits for data that has returned to a share since an earlier flush, which still waits for another share', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, workerNode } = await startNodes(world, 'producerNode', 'workerNode');
+    const Numbers = stream<number>('numbers');
+    const producer = producerNode.streams.producer(Numbers);
+    const join = (share: string) => workerNode.streams.consumer(Numbers, { share });
+    const [leaving, busy, slow] = [join('first'), join('first'), join('second')];
+    workerNode.streams.consumer(Numbers);
+    await producer.when().subscribed().minimumOf(4);
+    await producer.sendMany([1, 2]);
+    void producer.flushed();
+    await world.sleep(500);
+    const received = [await busy.receive()];
+    await leaving.close();
+    await world.sleep(500);
+    const onFlushed = vi.fn();
+    const flushed = producer.flushed().then(onFlushed);
+    await slow.receive();
+    await slow.receive();
+    await world.sleep(5_000);
+    expect(onFlushed).not.toHaveBeenCalled();
+    received.push(await busy.receive());
+    await flushed;
+    expect(received.sort()).toEqual([1, 2]);
+  }));
+
 it('a burst for many shares lets other events of the producer run, and reaches each share in order', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode } = await startNodes(world, 'producerNode');

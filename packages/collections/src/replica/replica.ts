@@ -39,7 +39,7 @@ import { commandOf, type UnsentCommand } from './writes.ts';
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
 /** The handle with which a condition ends. Closing it wakes only its own waits, because each of thousands of requests may have a handle. */
-interface ConditionOwner {
+export interface ConditionOwner {
   readonly closed: AbortSignal;
   /** Returns the error of the waits once the handle is closed. */
   end(): Error | undefined;

@@ -8,6 +8,7 @@ import { positionOf, type Version, versionOf } from '../version.ts';
 import { areCurrent, limitReads } from './check-reads.ts';
 import type { ConflictTurn } from './conflicts.ts';
 import { type CollectionHandleOptions, closedError } from './handle.ts';
+import type { ConditionOwner } from './replica.ts';
 import { TransactionAttempt } from './transaction-attempt.ts';
 import type { UnsentCommand } from './writes.ts';
 
@@ -15,12 +16,15 @@ import type { UnsentCommand } from './writes.ts';
 export class Transactions {
   readonly #parts: SpaceParts;
   readonly #options: Pick<CollectionHandleOptions, 'replica' | 'process' | 'closed'>;
+  readonly #owner: ConditionOwner;
   /** The state that is known to have all collections of the space. */
   #complete: GroupState | undefined;
 
   constructor(parts: SpaceParts, options: Pick<CollectionHandleOptions, 'replica' | 'process' | 'closed'>) {
     this.#parts = parts;
     this.#options = options;
+    const { closed } = options;
+    this.#owner = { closed, end: () => (closed.aborted ? closedError('the space', closed) : undefined) };
   }
 
   /** Runs a function on one version of the state and applies its writes. Starts again if data that the function has read has changed. */
@@ -36,7 +40,7 @@ export class Transactions {
     let isFresh = false;
     /** Returns undefined if an attempt that writes nothing has missed an acknowledged write or a migration. */
     const versionIfCurrent = async (attempt: TransactionAttempt): Promise<Version | undefined> => {
-      if (attempt.mixesVersions) return await replica.migrated({ signal }).then(() => undefined);
+      if (attempt.mixesVersions) return await replica.migrated({ signal }, this.#owner).then(() => undefined);
       if (isFresh || turn.conflicts > 0) return attempt.version;
       // Otherwise each waiting transaction would take a round trip of its own.
       turn[Symbol.dispose]();
@@ -72,7 +76,7 @@ export class Transactions {
     signal: AbortSignal | undefined,
   ): Promise<Version | undefined> {
     const { replica } = this.#options;
-    if (!replica.isMigrated) return await replica.migrated({ signal }).then(() => undefined);
+    if (!replica.isMigrated) return await replica.migrated({ signal }, this.#owner).then(() => undefined);
     const contended = turn.contended(request.if);
     if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) return undefined;
     replica.repetition.hasTransactions = true;
@@ -97,9 +101,8 @@ export class Transactions {
 
   async #untilReady(signal: AbortSignal | undefined): Promise<void> {
     const { replica, closed } = this.#options;
-    const end = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
     await replica
-      .condition('the collections of the space exist', () => this.#isComplete(), { owner: { closed, end } })
+      .condition('the collections of the space exist', () => this.#isComplete(), { owner: this.#owner })
       .wait({ signal });
     while (replica.tied.restoring !== undefined && !closed.aborted)
       await abortable(replica.tied.restoring, 'adding entries again', { signal });

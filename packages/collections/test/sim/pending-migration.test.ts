@@ -64,6 +64,19 @@ it('values that were taken before a migration are converted when they are read a
     expect(popped.value).toEqual({ count: 1 });
   }));
 
+it('a transaction that waits for a migration ends when its handle closes beside another one', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    await (await startNode(world, 'old')).collections.open(First);
+    const { collections } = await startNode(world, 'new');
+    await collections.open(Second);
+    const shop = await collections.open(Second);
+    const written = shop.transact((tx) => void tx.stock.set('tea', { count: 1 }));
+    const ended = expect(written).rejects.toMatchObject({ code: 'ERR_CLOSED' });
+    await world.sleep(1_000);
+    await shop.close();
+    await ended;
+  }));
+
 it('transactions that compare values or read their own writes wait for a migration', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { shop, migrate } = await beforeMigration(world);

@@ -1,4 +1,5 @@
 import type { Plugin } from 'rolldown';
+import { UNUSED_CONNECTIONS } from './unused-connections.ts';
 import { UNUSED_CRYPTO } from './unused-crypto.ts';
 import { UNUSED } from './unused-modules.ts';
 
@@ -12,7 +13,7 @@ const METHODS = /^( {4}(?:static )?(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
  * @throws {Error} when an update of the library no longer contains a function to remove.
  */
 export function removeUnused(source: string, id: string, platform: 'node' | 'browser'): string | undefined {
-  const unused = [...UNUSED_CRYPTO, ...UNUSED].find(
+  const unused = [...UNUSED_CONNECTIONS, ...UNUSED_CRYPTO, ...UNUSED].find(
     ({ module, onlyInBrowsers }) =>
       id.endsWith(`/node_modules/${module}`) && !(onlyInBrowsers && platform === 'node'),
   );

@@ -22,6 +22,7 @@ export const UNUSED_CRYPTO: readonly UnusedCode[] = [
   },
   {
     module: '@libp2p/peer-id/dist/src/index.js',
+    names: ['peerIdFromCID'],
     pattern: /^( +)else if \(publicKey\.type.*?^\1\}|const url = .*?URL\(url\)\);/gms,
     onlyInBrowsers: true,
     reason: ED25519_ONLY,

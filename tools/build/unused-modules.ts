@@ -352,12 +352,6 @@ export const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik checks the only option of Yamux that users can set',
   },
   {
-    module: 'libp2p/dist/src/upgrader.js',
-    pattern: /^ {8}this\.metrics = \{.*?^ {8}\};|^ {12}this\.metrics\.\w+\?\.increment\(.*?\}\);/gms,
-    onlyInBrowsers: true,
-    reason: NO_METRICS,
-  },
-  {
     module: '@libp2p/utils/dist/src/tracked-map.js',
     replacement: 'export const trackedMap = () => new Map();',
     onlyInBrowsers: true,

@@ -1,8 +1,13 @@
-import type { NetworkId, PeerId, Runtime } from '@mosaik/primitives';
+import { type NetworkId, type PeerId, type Runtime, TurnBudget } from '@mosaik/primitives';
 import { type Link, type Protocol, protocolId } from '@mosaik/transport';
 import { type ChannelFactory, createLink, FlowControl } from '@mosaik/transport/link';
 import { decodeShared } from './messages.ts';
 import { SubChannel } from './sub-channel.ts';
+
+/** Number of deliveries after which other events run. One datum for thousands of local consumers would otherwise take a single turn. */
+const DELIVERIES_PER_TURN = 512;
+
+const budgets = new WeakMap<Runtime, TurnBudget>();
 
 /** Options of {@link createLoopback}. */
 export interface LoopbackOptions<M> {
@@ -28,19 +33,23 @@ export interface Loopback<M = Uint8Array> {
 export function createLoopback<M>(options: LoopbackOptions<M>): Loopback<M> {
   const { peer, network, runtime, protocol } = options;
   const channels: SubChannel[] = [];
+  const budget = budgets.get(runtime) ?? new TurnBudget(runtime, DELIVERIES_PER_TURN);
+  budgets.set(runtime, budget);
   const windows = new FlowControl({ runtime, rttMs: () => 0, minWindowBytes: 1024 * 1024 });
   const channel: ChannelFactory = (events) => {
-    const created = new SubChannel({
+    const deliverAll = (): void =>
+      deliver(
+        created,
+        channels.find((other) => other !== created),
+      );
+    const created: SubChannel = new SubChannel({
       id: 0,
       windows,
       events,
-      onReady: () =>
-        queueMicrotask(() =>
-          deliver(
-            created,
-            channels.find((other) => other !== created),
-          ),
-        ),
+      onReady: () => {
+        if (budget.spendItems() === undefined) queueMicrotask(deliverAll);
+        else void budget.admit().then(deliverAll);
+      },
       onClosed: () => {},
     });
     channels.push(created);

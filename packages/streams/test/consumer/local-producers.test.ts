@@ -1,3 +1,4 @@
+import { countPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -17,4 +18,23 @@ it('a new producer notifies the open consumers of its stream on its node, and vi
     streams.producer(Numbers);
     expect(readOtherId).not.toHaveBeenCalled();
     await open.when().subscribed();
+  }));
+
+it('data for many consumers on the node of its producer arrives over several turns, in order', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { streams, host } = (await startNodes(world, 'node')).node;
+    const consumers = Array.from({ length: 1_200 }, () => streams.consumer(Numbers));
+    const producer = streams.producer(Numbers, { maxConsumers: 10_000 });
+    await producer.when().subscribed().minimumOf(consumers.length);
+    await world.sleep(1_000);
+    const firstDatums = countPerTurn(host.runtime);
+    const received = consumers.map(async (consumer) => {
+      const first = await consumer.receive();
+      firstDatums.count();
+      return [first, await consumer.receive()];
+    });
+    await producer.send(1);
+    await producer.send(2);
+    expect(await Promise.all(received)).toEqual(consumers.map(() => [1, 2]));
+    expect(firstDatums.max).toBeLessThanOrEqual(512);
   }));

@@ -1,6 +1,7 @@
 import { type Iteration, wakeable, woken } from './async-iterator.ts';
 import { ClosedError, toError } from './errors.ts';
 import { requireWaitOptions } from './options.ts';
+import { onAbort } from './runtime/on-abort.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
 import { safeListener } from './safe-listener.ts';
 import type { WatchSource } from './watch.ts';
@@ -58,6 +59,22 @@ export function createCondition(source: ConditionSource): Condition {
   return new ConditionNode(source);
 }
 
+/** Returns the same condition, which also ends when `signal` is aborted. The reason of the signal must be an error. */
+export function conditionEndingWith(condition: Condition, signal: AbortSignal): Condition {
+  return createCondition({
+    check: () => condition.isMet,
+    description: condition.description,
+    subscribe: (listener) => endAll([ConditionNode.listen(condition, listener), onAbort(signal, listener)]),
+    ended: () => condition.ended ?? (signal.reason as Error | undefined),
+  });
+}
+
+function endAll(subscriptions: readonly (() => void)[]): () => void {
+  return () => {
+    for (const end of subscriptions) end();
+  };
+}
+
 /** Options of {@link watchCondition}. */
 export interface WatchConditionSource extends Pick<ConditionSource, 'check' | 'description'> {
   readonly watch: WatchSource<unknown>;
@@ -78,12 +95,7 @@ export function watchCondition({
   return createCondition({
     check,
     description,
-    subscribe: (listener) => {
-      const ends = [watch.subscribe(listener), watch.onClosed(listener)];
-      return () => {
-        for (const end of ends) end();
-      };
-    },
+    subscribe: (listener) => endAll([watch.subscribe(listener), watch.onClosed(listener)]),
     ended: () => (watch.isClosed ? closedErrorOf(watch, closed) : failure?.()),
   });
 }
@@ -107,6 +119,11 @@ class ConditionNode implements Condition {
 
   constructor(source: ConditionSource) {
     this.#source = source;
+  }
+
+  /** Like the public `subscribe`, but also reports the end of the condition. */
+  static listen(condition: Condition, listener: () => void): () => void {
+    return (#source in condition ? condition.#source : condition).subscribe(listener);
   }
 
   get isMet(): boolean {
@@ -178,18 +195,9 @@ class ConditionNode implements Condition {
   }
 
   #combine(other: Condition, { word, check, ended }: Combination): Condition {
-    const subscribe = (listener: () => void): (() => void) => {
-      // The public `subscribe` does not report the end of a condition, but its source does.
-      const ends = [this.#source, #source in other ? other.#source : other].map((one) =>
-        one.subscribe(listener),
-      );
-      return () => {
-        for (const end of ends) end();
-      };
-    };
     return new ConditionNode({
       check,
-      subscribe,
+      subscribe: (listener) => endAll([this, other].map((one) => ConditionNode.listen(one, listener))),
       ended,
       description: `(${this.description} ${word} ${other.description})`,
     });

@@ -19,6 +19,7 @@ export { equalBytes, setNewest } from './collections.ts';
 export {
   type Condition,
   type ConditionSource,
+  conditionEndingWith,
   createCondition,
   type WatchConditionSource,
   watchCondition,

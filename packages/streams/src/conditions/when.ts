@@ -1,4 +1,4 @@
-import type { Condition } from '@mosaik/primitives';
+import { type Condition, conditionEndingWith } from '@mosaik/primitives';
 import type { PeerCondition } from './peer-condition.ts';
 
 /** Conditions of a producer or consumer that can be awaited. */
@@ -25,5 +25,22 @@ export function createWhen(subscribed: PeerCondition, onlineWhen: OnlineWhen | u
     offline: () => online.unmet(),
     subscribed: () => subscribed,
     unsubscribed: () => none,
+  };
+}
+
+/** Returns the same conditions for one of several handles. They end when `closed` is aborted. */
+export function whenUntil(when: When, closed: AbortSignal): When {
+  const until = (condition: Condition): Condition => conditionEndingWith(condition, closed);
+  const peersUntil = (peers: PeerCondition): PeerCondition =>
+    Object.assign(until(peers), {
+      minimumOf: (count: number) => peersUntil(peers.minimumOf(count)),
+      withTags: (...tags: string[]) => peersUntil(peers.withTags(...tags)),
+      where: (predicate: Parameters<PeerCondition['where']>[0]) => peersUntil(peers.where(predicate)),
+    });
+  return {
+    online: () => until(when.online()),
+    offline: () => until(when.offline()),
+    subscribed: () => peersUntil(when.subscribed()),
+    unsubscribed: () => until(when.unsubscribed()),
   };
 }

@@ -1,5 +1,11 @@
-import { Closable, InvalidArgumentError, requireWaitOptions, type WaitOptions } from '@mosaik/primitives';
-import type { When } from '../conditions/when.ts';
+import {
+  Closable,
+  ClosedError,
+  InvalidArgumentError,
+  requireWaitOptions,
+  type WaitOptions,
+} from '@mosaik/primitives';
+import { type When, whenUntil } from '../conditions/when.ts';
 import { ProducerClosedError, SendManyError } from '../errors.ts';
 import type { ChannelView } from '../stats.ts';
 import type { Why } from '../why.ts';
@@ -11,6 +17,9 @@ import { whyProducer } from './why.ts';
 export class ProducerHandle<In> extends Closable implements Producer<In> {
   readonly #node: ProducerNode<In>;
   readonly #release: () => Promise<void>;
+  /** Ends the conditions of this handle. Other handles may keep the producer open. */
+  #conditions: AbortController | undefined;
+  #isReleased = false;
   #writable: WritableStream<In> | undefined;
   #controller: WritableStreamDefaultController | undefined;
 
@@ -86,7 +95,9 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
   }
 
   when(): When {
-    return this.#node.when;
+    this.#conditions ??= new AbortController();
+    this.#endConditions();
+    return whenUntil(this.#node.when, this.#conditions.signal);
   }
 
   why(): Why {
@@ -95,7 +106,15 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
 
   protected override onClose(): Promise<void> {
     // A pending write fails first, with an error that carries its datum.
-    return this.#release().finally(() => this.#failWritable());
+    return this.#release().finally(() => {
+      this.#failWritable();
+      this.#isReleased = true;
+      this.#endConditions();
+    });
+  }
+
+  #endConditions(): void {
+    if (this.#isReleased) this.#conditions?.abort(new ClosedError(`the producer of ${this.name} is closed`));
   }
 
   /** Ends a pipe whose source is idle. Has no effect on a Web Stream that has failed or is completing its own close. */

@@ -69,6 +69,23 @@ describe('the conditions of a producer', () => {
     });
   });
 
+  it('reject the waits of a closed handle, while another handle keeps the producer open', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { streams } = (await startNodes(world, 'node')).node;
+      const [closed, open] = [streams.producer(Items), streams.producer(Items)];
+      const when = closed.when();
+      const narrowed = when.subscribed().minimumOf(2).withTags('a');
+      const conditions = [when.online(), when.offline().unmet(), narrowed.where(() => true)];
+      const outcomes = Promise.allSettled(conditions);
+      const subscribed = open.when().subscribed().wait();
+      await closed.close();
+      const reason = { code: 'ERR_CLOSED', message: 'the producer of items is closed' };
+      expect(await outcomes).toMatchObject(conditions.map(() => ({ reason })));
+      await expect(closed.when().online().wait()).rejects.toMatchObject(reason);
+      streams.consumer(Items);
+      await subscribed;
+    }));
+
   it('follow the tags of connected peers', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { producerNode, firstConsumerNode, secondConsumerNode } = await startNodes(

@@ -231,8 +231,10 @@ class CollectionsNode implements Collections {
     const process = [me.version.start, me.process, ++this.#handles] as const;
     group.replica.handles.opened(process);
     const closing = new AbortController();
+    const workers = new Workers(this);
     let isClosed = false;
     const close = async (cause: unknown = HANDLE_CLOSED): Promise<void> => {
+      workers.leaveNow();
       isClosed = true;
       closing.abort(cause);
       if (this.#releases.spendItems() !== undefined) await this.#releases.admit();
@@ -256,7 +258,6 @@ class CollectionsNode implements Collections {
       report.cancel();
     }
     const { replica } = group;
-    const workers = new Workers(this);
     if (options.signal !== undefined) closeWith(options.signal, close, [closing.signal, replica.closed]);
     return {
       replica,

@@ -119,6 +119,18 @@ export interface Live {
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */
   observe(observer: (events: readonly StateEvent[]) => void): () => void;
+  /**
+   * Returns the result of `create`, which is called once for all handles of the collection on this node. A server may open a handle for each
+   * request, and their listeners and limits must not multiply. `create` identifies the result, and receives a source that no handle closes.
+   */
+  shared<Part extends object>(create: (source: SharedSource) => Part): Part;
+}
+
+/** A collection on this node, independent of its handles. */
+export interface SharedSource extends Pick<Writer, 'store' | 'until' | 'runtime'> {
+  readonly live: Pick<Live, 'closed' | 'failure' | 'subscribe' | 'observe'>;
+  /** The same object for all collections of a space. */
+  readonly space: object;
 }
 
 /** Writes to one collection. */

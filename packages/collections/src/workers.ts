@@ -1,5 +1,7 @@
 interface Worker {
   close(): Promise<void>;
+  /** Gives back the jobs that have not started, without waiting. */
+  leaveNow(): void;
 }
 
 /** The running workers of a node's queues, including those in spaces. */
@@ -51,6 +53,11 @@ export class Workers {
 
   delete(worker: Worker): void {
     for (const set of [this.#own, this.#ofNode.all]) set?.delete(worker);
+  }
+
+  /** Call this right before the handle is closed without {@link Workers.closeBefore}. Its workers would otherwise get further jobs. */
+  leaveNow(): void {
+    for (const worker of this.#own ?? []) worker.leaveNow();
   }
 
   /** Closes the workers, and then their handle. Otherwise their jobs would wait until their leases end, and then run again. */

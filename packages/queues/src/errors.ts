@@ -1,4 +1,4 @@
-import { MosaikError } from '@mosaik/primitives';
+import { ClosedError, MosaikError } from '@mosaik/primitives';
 
 /** A job has failed and is not retried. `message` contains the error of the last attempt. */
 export class JobFailedError extends MosaikError {
@@ -57,4 +57,9 @@ export class JobLostError extends MosaikError {
     );
     this.job = job;
   }
+}
+
+/** The error of a call that needs an open queue. */
+export function closedError(): ClosedError {
+  return new ClosedError('the queue is closed');
 }

@@ -18,13 +18,13 @@ import {
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { AddedJobs } from './added-jobs.ts';
 import { type ChangeAll, drainAll, retryAll } from './change-all.ts';
-import { JobFailedError } from './errors.ts';
+import { closedError, JobFailedError } from './errors.ts';
 import type { JobValues } from './job.ts';
 import { OrderedSender, type Sender } from './ordered-sender.ts';
-import { closedError, FinishedJobs } from './results.ts';
+import { FinishedJobs } from './results.ts';
 import { requireCron } from './schedules.ts';
 import type { JobHandler } from './worker/handler.ts';
-import { type SharedByWorkers, sharedByWorkers } from './worker/shared.ts';
+import { sharedByWorkers } from './worker/shared.ts';
 import { type QueueWorker, WorkerNode } from './worker/worker.ts';
 
 export interface AddOptions extends WaitOptions {
@@ -281,7 +281,6 @@ function workerWrites<Data, Result>(
   { writer, sender }: { readonly writer: Writer; readonly sender: Sender },
   { name, values, attempts, keyStarts, maxStalls, backoff, timeoutMs }: JobPolicy<Data, Result>,
 ): Pick<JobWrites<Data, Result>, 'work' | 'complete'> {
-  let shared: SharedByWorkers | undefined;
   return {
     work(handler, options = {}) {
       if (typeof handler !== 'function')
@@ -297,10 +296,9 @@ function workerWrites<Data, Result>(
         throw new InvalidArgumentError('change', 'must not start workers', 'one that does');
       if (writer.live.closed.aborted || writer.live.workers.isClosing) throw closedError();
       const settings = { concurrency, leaseMs, closeTimeoutMs };
-      shared ??= sharedByWorkers(writer.runtime, writer.live);
       return new WorkerNode({
         ...settings,
-        ...shared,
+        ...writer.live.shared(sharedByWorkers),
         name,
         writer,
         values,

@@ -62,7 +62,7 @@ interface LockClaimOptions extends WaitOptions {
   readonly conditions: (() => readonly WriteCondition[]) | undefined;
 }
 
-/** The parts that all claims of a handle have in common. */
+/** The parts that all claims of a lock on one node have in common. */
 export interface SharedByClaims {
   /** Limits the waiting claims that end in one turn of the event loop. One signal may abort thousands. */
   readonly endings: TurnBudget;

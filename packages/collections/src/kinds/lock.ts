@@ -21,7 +21,7 @@ import {
 import type { StateChange } from '../state/change.ts';
 import type { QueueEntry, QueueStore } from '../state/queue-store.ts';
 import type { Version } from '../version.ts';
-import { type HeldLock, LockClaim } from './lock-claim.ts';
+import { type HeldLock, LockClaim, type SharedByClaims } from './lock-claim.ts';
 
 /** The node that holds a lock. */
 export interface LockHolder {
@@ -115,10 +115,11 @@ export function lockReads(source: Source): LockReads {
   };
 }
 
+function sharedByClaims({ runtime }: Pick<Writer, 'runtime'>): SharedByClaims {
+  return { endings: new TurnBudget(runtime, ITEMS_PER_TURN, PACED) };
+}
+
 export function lockWrites(writer: Writer): LockWrites {
-  const shared = {
-    endings: new TurnBudget(writer.runtime, ITEMS_PER_TURN, PACED),
-  };
   const claim = async (
     options: AcquireOptions,
     conditions?: () => readonly WriteCondition[],
@@ -126,6 +127,7 @@ export function lockWrites(writer: Writer): LockWrites {
     const { leaseMs = LEASE_MS, signal } = options;
     requireKnownOptions(options, { leaseMs, signal });
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
+    const shared = writer.live?.shared(sharedByClaims) ?? sharedByClaims(writer);
     return await LockClaim.create(writer, { leaseMs, signal, shared, conditions });
   };
   // If calls joined a queue that is not empty, further ones would fail because of them until they have left, and none would get the free lock.

@@ -8,7 +8,7 @@ import {
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { ChangesOptions, Collection, CollectionReason, Notice } from '../collection.ts';
-import type { Kind, Live, Source, WriteCondition, Writer, Written } from '../definition.ts';
+import type { Kind, Live, SharedSource, Source, WriteCondition, Writer, Written } from '../definition.ts';
 import type { LeaseOperation, StoreOperation } from '../state/command.ts';
 import { hasValues } from '../state/conversion.ts';
 import { createStore } from '../state/create-store.ts';
@@ -172,6 +172,8 @@ function signalsOf(handleClosed: AbortSignal, replica: CollectionsReplica): Pick
   return known;
 }
 
+type SourceOptions = Omit<CollectionHandleOptions, 'isWriter' | 'why' | 'recover' | 'close'>;
+
 /** The newest state of one collection on this node. */
 class LiveSource implements Writer {
   readonly #replica: CollectionsReplica;
@@ -194,7 +196,7 @@ class LiveSource implements Writer {
   #waiting = 0;
 
   constructor(
-    { replica, in: name, closed, isClosed, process, commandLimits, workers }: CollectionHandleOptions,
+    { replica, in: name, closed, isClosed, process, commandLimits, workers }: SourceOptions,
     kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>,
   ) {
     this.process = process;
@@ -240,8 +242,20 @@ class LiveSource implements Writer {
       takeTurn: (signal) => replica.conflicts.takeInOrder({ in: this.#name, key: '\0turn' }, signal),
       subscribe: (listener) => replica.subscribe(listener, this.#name),
       observe: (observer) => replica.feed.observe(this.#name, observer),
+      shared: (create) => replica.shared.get(this.#name, create, () => this.#withoutHandle()),
     };
     return this.#live;
+  }
+
+  #withoutHandle(): SharedSource {
+    const [replica, commandLimits, workers] = [this.#replica, this.#commandLimits, this.#workers];
+    const { closed } = replica;
+    const own = { in: this.#name, process: this.process, closed, isClosed: () => closed.aborted };
+    return new LiveSource({ ...own, replica, commandLimits, workers }, this.#kind);
+  }
+
+  get space(): object {
+    return this.#replica;
   }
 
   get store(): EntryStore {

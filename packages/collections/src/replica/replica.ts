@@ -29,6 +29,7 @@ import { isRenewal } from './leases/renewals.ts';
 import { TiedEntries } from './leases/tied-entries.ts';
 import type { WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
+import { SharedParts } from './shared-parts.ts';
 import { explainMigrationWait, reportIfSlow, SlowWaits } from './slow-wait.ts';
 import { type StateListener, StateListeners } from './state-listeners.ts';
 import { TransactionGuard } from './transaction-guard.ts';
@@ -68,6 +69,7 @@ export class CollectionsReplica {
   readonly repetition: WriteRepetition = new WriteRepetition(this);
   readonly handles: HandleLeases = new HandleLeases(this);
   readonly background: BackgroundWork = new BackgroundWork();
+  readonly shared: SharedParts = new SharedParts();
   /** Peer id of this node. */
   readonly by: PeerId;
   readonly runtime: Runtime;

@@ -1,20 +1,20 @@
-import type { Job, Live, StateEvent, Worker } from '@mosaik/collections/extension';
+import type { Job, SharedSource, StateEvent, Worker } from '@mosaik/collections/extension';
 import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 
 /** Receives the jobs that a worker has got or lost, as they were while it had them and when they failed. Undefined if changes were skipped. */
 type Listener = (jobs: readonly Job[] | undefined) => void;
 
-/** Notifies only those workers of a handle that a change concerns. */
+/** Notifies only those workers of a node that a change concerns. */
 export class Assignments {
   readonly #runtime: Runtime;
-  readonly #live: Live;
+  readonly #live: SharedSource['live'];
   /** By the id of the worker. */
   readonly #listeners = new Map<string, Listener>();
   /** The workers that are yet to be notified, with their jobs. */
   readonly #changed = new Map<string, Job[] | undefined>();
   #subscriptions: (() => void)[] = [];
 
-  constructor(runtime: Runtime, live: Live) {
+  constructor(runtime: Runtime, live: SharedSource['live']) {
     this.#runtime = runtime;
     this.#live = live;
   }

@@ -1,8 +1,8 @@
-import type { Live } from '@mosaik/collections/extension';
-import { ClosedError, PACED, type Runtime, Semaphore, TurnBudget } from '@mosaik/primitives';
+import type { SharedSource } from '@mosaik/collections/extension';
+import { ClosedError, PACED, Semaphore, TurnBudget } from '@mosaik/primitives';
 import { Assignments } from './assignments.ts';
 
-/** The parts that all workers of a handle have in common. */
+/** The parts that all workers of a queue on one node have in common. */
 export interface SharedByWorkers {
   readonly assignments: Assignments;
   /** Limits the jobs that start in one turn of the event loop. */
@@ -28,23 +28,21 @@ const ASSIGNED_JOBS_PER_TURN = 500;
 const RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
 /** All queues of a space share these parts, because their workers close together. */
-const byHandle = new WeakMap<
-  Live['workers'],
-  Pick<SharedByWorkers, 'commands' | 'assignedJobs' | 'closedError'>
->();
+const bySpace = new WeakMap<object, Pick<SharedByWorkers, 'commands' | 'assignedJobs' | 'closedError'>>();
 
-export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
-  const ofHandle = byHandle.get(live.workers) ?? {
+/** Pass this function to `Live.shared`. */
+export function sharedByWorkers({ runtime, live, space }: SharedSource): SharedByWorkers {
+  const ofSpace = bySpace.get(space) ?? {
     commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
     assignedJobs: new TurnBudget(runtime, ASSIGNED_JOBS_PER_TURN),
     closedError: new ClosedError('the worker is closed'),
   };
-  byHandle.set(live.workers, ofHandle);
+  bySpace.set(space, ofSpace);
   return {
     assignments: new Assignments(runtime, live),
     starts: new TurnBudget(runtime, STARTS_PER_TURN, PACED),
     ends: new TurnBudget(runtime, ENDS_PER_TURN, PACED),
     results: new Semaphore(RESULT_BYTES_MAX),
-    ...ofHandle,
+    ...ofSpace,
   };
 }

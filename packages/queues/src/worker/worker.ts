@@ -294,17 +294,23 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     if (lease !== this.#lease && this.#lease.isJoined) void this.#lease.renew();
   }
 
+  leaveNow(): void {
+    this.#lease.leave(this.#idsOf(this.#lease)).catch(() => {});
+  }
+
+  /** Returns the ids of the jobs that have started under a lease, and whose outcomes are not recorded yet. */
+  #idsOf(lease: WorkerLease): string[] {
+    const held = [...this.#running.values()].map(({ attempt }) => attempt.held);
+    return held.filter(({ worker }) => worker === lease.id).map(({ id }) => id);
+  }
+
   protected override async onClose(): Promise<void> {
     const { closeTimeoutMs, commands } = this.#options;
     if (commands.spendItems() !== undefined) await commands.admit();
     const lease = this.#lease;
     const running = [...this.#running.values()];
     if (running.length > 0) {
-      const held = running.map(({ attempt }) => attempt.held).filter(({ worker }) => worker === lease.id);
-      void this.#leave(
-        lease,
-        held.map(({ id }) => id),
-      );
+      void this.#leave(lease, this.#idsOf(lease));
       await this.#within(closeTimeoutMs, Promise.all(running.map(({ ended }) => ended)));
     }
     const finished = [...this.#running.values()].filter(({ attempt }) => attempt.hasEnded);

@@ -1,4 +1,4 @@
-import { JobStore } from '@mosaik/collections/testing';
+import { ChangeFeed, JobStore } from '@mosaik/collections/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { queue } from '../../src/index.ts';
 import { onNode } from '../support/cluster.ts';
@@ -39,18 +39,82 @@ describe('with many handles of one queue', () => {
       await world.until(() => second.counts.waiting === 3, { withinMs: 200_000 });
     }));
 
-  it('a handle follows the queue only while it waits for a result', () =>
+  it('a node follows the queue only while a handle waits for a result', () =>
     onNode(async ({ queues }, world) => {
-      using writes = vi.spyOn(Tasks.kind, 'writes');
       const client = await queues.open(Tasks);
-      const [writer] = writes.mock.calls[0]!;
-      const tasks = await queues.open(Tasks);
-      tasks.work(({ data }) => world.sleep(100).then(() => data));
-      expect(await (await client.add(1)).result()).toBe(1);
+      using onEvents = spyOnObservers();
+      const job = await client.add(1);
+      const result = job.result();
+      await using worker = client.work(({ data }) => data);
+      expect(await result).toBe(1);
+      expect(onEvents.count()).toBeGreaterThan(0);
+      await worker.close();
       await world.sleep(1_000);
-      using reads = vi.spyOn(writer, 'store', 'get');
-      await (await tasks.add(2)).result();
-      expect(reads).not.toHaveBeenCalled();
-      expect(await (await client.add(3)).result()).toBe(3);
+      const before = onEvents.count();
+      await client.add(2);
+      expect(onEvents.count()).toBe(before);
+    }));
+
+  it('a job notifies no more observers if each handle has a worker and waits for a result', () =>
+    onNode(async ({ queues }, world) => {
+      using onEvents = spyOnObservers();
+      const addClient = async () => {
+        const client = await queues.open(Tasks);
+        client.work(({ data }) => data);
+        (await client.add(0, { delayMs: 3_600_000 })).result().catch(() => {});
+        return client;
+      };
+      const tasks = await addClient();
+      const callsPerJob = async (): Promise<number> => {
+        await world.sleep(1_000);
+        const before = onEvents.count();
+        await tasks.add(1, { delayMs: 3_600_000 });
+        return onEvents.count() - before;
+      };
+      const withOne = await callsPerJob();
+      for (let count = 0; count < 20; count++) await addClient();
+      expect([withOne, await callsPerJob()]).toEqual([2, 2]);
+    }));
+
+  it('closing the first handle ends only its own waits and workers', () =>
+    onNode(async ({ queues }) => {
+      const [first, second] = [await queues.open(Tasks), await queues.open(Tasks)];
+      for (const [index, handle] of [first, second].entries()) handle.work(() => index);
+      const { id } = await first.add(1, { delayMs: 5_000 });
+      const results = Promise.allSettled([first.result(id), second.result(id)]);
+      await first.close();
+      expect(await results).toMatchObject([{ reason: { code: 'ERR_CLOSED' } }, { value: 1 }]);
+    }));
+
+  it('aborting the signal of one leaves only its running jobs to the lease', () =>
+    onNode(async ({ queues }, world) => {
+      const request = new AbortController();
+      const own = await queues.open(Tasks, { signal: request.signal });
+      const tasks = await queues.open(Tasks);
+      const worker = own.work(() => new Promise<number>(() => {}), { concurrency: 10 });
+      const running = await tasks.add(0);
+      await world.until(() => worker.active === 1);
+      tasks.work(() => world.now, { concurrency: 10 });
+      await world.sleep(100);
+      const abortedAtMs = world.now;
+      request.abort();
+      const added = await Promise.all([1, 2, 3, 4].map((data) => tasks.add(data)));
+      const startsMs = await Promise.all(added.map((job) => job.result()));
+      expect(Math.max(...startsMs) - abortedAtMs).toBeLessThan(100);
+      expect((await running.result()) - abortedAtMs).toBeGreaterThan(5_000);
     }));
 });
+
+/** Counts the calls of all further observers of changes. */
+function spyOnObservers(): Disposable & { count(): number } {
+  const { observe } = ChangeFeed.prototype;
+  let count = 0;
+  const spy = vi.spyOn(ChangeFeed.prototype, 'observe');
+  spy.mockImplementation(function (this: ChangeFeed, name, observer) {
+    return observe.call(this, name, (events) => {
+      count++;
+      observer(events);
+    });
+  });
+  return { count: () => count, [Symbol.dispose]: () => spy.mockRestore() };
+}

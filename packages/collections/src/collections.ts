@@ -219,7 +219,7 @@ class CollectionsNode implements Collections {
       kind: kind.type,
       limits,
     }));
-    const { transport } = this.#options;
+    const { transport, discovery } = this.#options;
     // Not derived from the network's secret, because replacing the secret would create a new collection. Only members can connect anyway.
     const key = groupKey(options.key ?? `mosaik collections of ${transport.local.network}`);
     if (isWriter && key.isReadOnly)
@@ -227,18 +227,18 @@ class CollectionsNode implements Collections {
     const group = this.#groupOf(terms, key, options);
     group.replica.repetition.hasTransactions ||= hasTransactions;
     const release = await group.acquire({ ...options, key, isWriter });
-    const { me } = this.#options.discovery;
-    const process = [me.version.start, me.process, ++this.#handles] as const;
+    const process = [discovery.me.version.start, discovery.me.process, ++this.#handles] as const;
     group.replica.handles.opened(process);
     const closing = new AbortController();
     const workers = new Workers(this);
     let isClosed = false;
     const close = async (cause: unknown = HANDLE_CLOSED): Promise<void> => {
-      workers.leaveNow();
+      const returnJobs = workers.prepareReturn();
       isClosed = true;
       closing.abort(cause);
       if (this.#releases.spendItems() !== undefined) await this.#releases.admit();
       await group.replica.handles.end(process);
+      if (returnJobs !== undefined) await returnJobs();
       await release();
     };
     const report = reportIfSlow(transport.runtime, `opening "${terms.name}" waits`, () => group.why());

@@ -127,7 +127,7 @@ export interface Live {
 }
 
 /** A collection on this node, independent of its handles. */
-export interface SharedSource extends Pick<Writer, 'store' | 'until' | 'runtime'> {
+export interface SharedSource extends Pick<Writer, 'store' | 'run' | 'until' | 'runtime'> {
   readonly live: Pick<Live, 'closed' | 'failure' | 'subscribe' | 'observe'>;
   /** The same object for all collections of a space. */
   readonly space: object;

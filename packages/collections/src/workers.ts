@@ -1,7 +1,7 @@
 interface Worker {
   close(): Promise<void>;
-  /** Gives back the jobs that have not started, without waiting. */
-  leaveNow(): void;
+  /** See {@link Workers.prepareReturn}. */
+  prepareReturn(): () => Promise<void>;
 }
 
 /** The running workers of a node's queues, including those in spaces. */
@@ -55,9 +55,14 @@ export class Workers {
     for (const set of [this.#own, this.#ofNode.all]) set?.delete(worker);
   }
 
-  /** Call this right before the handle is closed without {@link Workers.closeBefore}. Its workers would otherwise get further jobs. */
-  leaveNow(): void {
-    for (const worker of this.#own ?? []) worker.leaveNow();
+  /**
+   * Call this right before the handle is closed while workers may run. Returns a function that gives back the jobs that they have not started, which would
+   * otherwise wait for the leases. Call it after the workers have been removed, so that they do not pass these jobs to each other.
+   */
+  prepareReturn(): (() => Promise<unknown>) | undefined {
+    if (!this.#own?.size) return undefined;
+    const returns = [...this.#own].map((worker) => worker.prepareReturn());
+    return () => Promise.all(returns.map((returnJobs) => returnJobs()));
   }
 
   /** Closes the workers, and then their handle. Otherwise their jobs would wait until their leases end, and then run again. */

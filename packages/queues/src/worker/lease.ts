@@ -158,7 +158,7 @@ export class WorkerLease {
   }
 
   /** Gives back all jobs except those that are still being processed, and gets no more. */
-  async leave(unfinished: readonly string[], signal?: AbortSignal): Promise<void> {
+  async leave(unfinished: readonly string[], signal: AbortSignal = this.signal): Promise<void> {
     this.#isLeaving = true;
     this.#completed.flush();
     const operation = { type: 'leaveWorker', worker: this.id, unfinished } as const;

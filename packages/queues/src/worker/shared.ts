@@ -4,6 +4,8 @@ import { Assignments } from './assignments.ts';
 
 /** The parts that all workers of a queue on one node have in common. */
 export interface SharedByWorkers {
+  /** Can still write after the handle of a worker was closed. */
+  readonly source: SharedSource;
   readonly assignments: Assignments;
   /** Limits the jobs that start in one turn of the event loop. */
   readonly starts: TurnBudget;
@@ -31,14 +33,17 @@ const RESULT_BYTES_MAX = 2 * 1024 * 1024;
 const bySpace = new WeakMap<object, Pick<SharedByWorkers, 'commands' | 'assignedJobs' | 'closedError'>>();
 
 /** Pass this function to `Live.shared`. */
-export function sharedByWorkers({ runtime, live, space }: SharedSource): SharedByWorkers {
+export function sharedByWorkers(source: SharedSource): SharedByWorkers {
+  const { runtime, live, space } = source;
   const ofSpace = bySpace.get(space) ?? {
     commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
     assignedJobs: new TurnBudget(runtime, ASSIGNED_JOBS_PER_TURN),
-    closedError: new ClosedError('the worker is closed'),
+    // The stack trace would keep the first handle and its handler in memory.
+    closedError: Object.assign(new ClosedError('the worker is closed'), { stack: undefined }),
   };
   bySpace.set(space, ofSpace);
   return {
+    source,
     assignments: new Assignments(runtime, live),
     starts: new TurnBudget(runtime, STARTS_PER_TURN, PACED),
     ends: new TurnBudget(runtime, ENDS_PER_TURN, PACED),

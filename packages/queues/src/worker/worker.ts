@@ -294,8 +294,16 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     if (lease !== this.#lease && this.#lease.isJoined) void this.#lease.renew();
   }
 
-  leaveNow(): void {
-    this.#lease.leave(this.#idsOf(this.#lease)).catch(() => {});
+  prepareReturn(): () => Promise<void> {
+    const { source, commands } = this.#options;
+    const [worker, unfinished] = [this.#lease.id, this.#idsOf(this.#lease)];
+    return async () => {
+      // The group has already forgotten a worker without jobs. Without a quorum, it has not removed the worker.
+      if ((source.store as JobStore).table.worker(worker)?.isLost !== true) return;
+      await commands.admit();
+      const left = source.run([{ type: 'leaveWorker', worker, unfinished }]).catch(() => {});
+      await this.#within(LEAVE_MS, left);
+    };
   }
 
   /** Returns the ids of the jobs that have started under a lease, and whose outcomes are not recorded yet. */

@@ -103,6 +103,20 @@ describe('with many handles of one queue', () => {
       expect(Math.max(...startsMs) - abortedAtMs).toBeLessThan(100);
       expect((await running.result()) - abortedAtMs).toBeGreaterThan(5_000);
     }));
+
+  it('aborting the signal of one does not pass a job through all its workers', () =>
+    onNode(async ({ queues }, world) => {
+      const request = new AbortController();
+      const own = await queues.open(Tasks, { signal: request.signal });
+      const tasks = await queues.open(Tasks);
+      for (let count = 0; count < 8; count++) own.work(() => -1);
+      await world.sleep(100);
+      const added = tasks.add(1);
+      request.abort();
+      await own.close();
+      tasks.work((_, { attempt }) => attempt);
+      expect(await (await added).result()).toBeOneOf([1, 2]);
+    }));
 });
 
 /** Counts the calls of all further observers of changes. */

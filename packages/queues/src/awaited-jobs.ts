@@ -5,7 +5,10 @@ import { closedError, JobUnknownError } from './errors.ts';
 /** Number of jobs that are read in one turn of the event loop. Each takes about 10 µs in a large queue. */
 const CHECKS_PER_TURN = 256;
 
-export interface JobListener {
+export interface JobWait {
+  readonly id: string;
+  /** The waits of the same handle. It is one of them until it has ended. */
+  readonly waits: Set<JobWait>;
   readonly resolve: (job: Job) => void;
   readonly reject: (error: Error) => void;
 }
@@ -21,23 +24,35 @@ export function awaitedJobs(source: SharedSource): AwaitedJobs {
  */
 export class AwaitedJobs {
   readonly #source: SharedSource;
-  readonly #listeners = new Map<string, Set<JobListener>>();
+  readonly #listeners = new Map<string, Set<JobWait>>();
   #isFollowing = false;
 
   constructor(source: SharedSource) {
     this.#source = source;
   }
 
-  listen(id: string, listener: JobListener): void {
-    const others = this.#listeners.get(id);
-    if (others === undefined) this.#listeners.set(id, new Set<JobListener>().add(listener));
-    else others.add(listener);
+  listen(wait: JobWait): void {
+    const others = this.#listeners.get(wait.id);
+    if (others === undefined) this.#listeners.set(wait.id, new Set<JobWait>().add(wait));
+    else others.add(wait);
+    wait.waits.add(wait);
     if (!this.#isFollowing) void this.#follow();
   }
 
-  forget(id: string, listener: JobListener): void {
-    const all = this.#listeners.get(id);
-    if (all?.delete(listener) === true && all.size === 0) this.#listeners.delete(id);
+  forget(wait: JobWait): void {
+    wait.waits.delete(wait);
+    const all = this.#listeners.get(wait.id);
+    if (all?.delete(wait) === true && all.size === 0) this.#listeners.delete(wait.id);
+  }
+
+  /** Ends waits with one error, because creating thousands would block the event loop. */
+  reject(waits: readonly JobWait[], errorOf: () => Error): void {
+    if (waits.length === 0) return;
+    const error = errorOf();
+    for (const wait of waits) {
+      this.forget(wait);
+      wait.reject(error);
+    }
   }
 
   #jobOf(id: string): Job | undefined {
@@ -54,9 +69,8 @@ export class AwaitedJobs {
       // Another call may begin to wait before this function continues.
       while (!isIdle()) await this.#source.until('the jobs have finished', isIdle, {});
     } catch (thrown) {
-      const error = live.closed.aborted ? closedError() : toError(thrown);
-      for (const listeners of this.#listeners.values()) for (const { reject } of listeners) reject(error);
-      this.#listeners.clear();
+      const all = [...this.#listeners.values()].flatMap((waits) => [...waits]);
+      this.reject(all, () => (live.closed.aborted ? closedError() : toError(thrown)));
     }
     unsubscribe();
     this.#isFollowing = false;
@@ -94,9 +108,11 @@ export class AwaitedJobs {
     const listeners = this.#listeners.get(id);
     if (listeners === undefined) return;
     this.#listeners.delete(id);
-    for (const { resolve, reject } of listeners)
-      if (job === undefined) reject(new JobUnknownError(id));
-      else resolve(job);
+    for (const wait of listeners) {
+      wait.waits.delete(wait);
+      if (job === undefined) wait.reject(new JobUnknownError(id));
+      else wait.resolve(job);
+    }
   }
 }
 

@@ -1,12 +1,6 @@
 import type { Job, JobStore, Live, Writer } from '@mosaik/collections/extension';
-import {
-  type ClosedError,
-  InvalidArgumentError,
-  onAbort,
-  type WaitOptions,
-  waitFor,
-} from '@mosaik/primitives';
-import { awaitedJobs, isFinished } from './awaited-jobs.ts';
+import { InvalidArgumentError, onAbort, type WaitOptions, waitFor } from '@mosaik/primitives';
+import { type AwaitedJobs, awaitedJobs, isFinished, type JobWait } from './awaited-jobs.ts';
 import { Batch } from './batch.ts';
 import { closedError, JobUnknownError } from './errors.ts';
 
@@ -23,8 +17,8 @@ export class FinishedJobs {
   readonly #writer: Writer;
   readonly #check: (reads: readonly JobRead[], signal?: AbortSignal) => Promise<boolean>;
   readonly #checks: Batch<JobRead, boolean>;
-  /** One error for all waits, because creating thousands would block the event loop. */
-  #closedError: ClosedError | undefined;
+  readonly #waits = new Set<JobWait>();
+  #awaited: AwaitedJobs | undefined;
 
   /** @param flush sends the jobs that were added in this turn. */
   constructor(writer: Writer, flush: () => void) {
@@ -61,19 +55,24 @@ export class FinishedJobs {
     const { live } = this.#writer;
     if (live === undefined) throw new InvalidArgumentError('change', 'must not wait', 'one that does');
     if (live.closed.aborted) throw closedError();
-    const awaited = live.shared(awaitedJobs);
+    const awaited = this.#awaited ?? this.#share(live);
+    // Most calls have no signal, and need less work then.
+    if (signal === undefined)
+      return new Promise<Job>((resolve, reject) =>
+        awaited.listen({ id, resolve, reject, waits: this.#waits }),
+      );
     return waitFor<Job>(`waiting for job "${id}"`, signal, (resolve, reject) => {
-      const listener = { resolve, reject };
-      const cancel = onAbort(live.closed, () => {
-        this.#closedError ??= closedError();
-        reject(this.#closedError);
-      });
-      awaited.listen(id, listener);
-      return () => {
-        cancel();
-        awaited.forget(id, listener);
-      };
+      const wait = { id, resolve, reject, waits: this.#waits };
+      awaited.listen(wait);
+      return () => awaited.forget(wait);
     });
+  }
+
+  #share(live: Live): AwaitedJobs {
+    const awaited = live.shared(awaitedJobs);
+    this.#awaited = awaited;
+    onAbort(live.closed, () => awaited.reject([...this.#waits], closedError));
+    return awaited;
   }
 
   #jobOf(id: string): Job | undefined {

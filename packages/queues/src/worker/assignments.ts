@@ -19,6 +19,11 @@ export class Assignments {
     this.#live = live;
   }
 
+  /** Number of workers that this node has for the queue. */
+  get workers(): number {
+    return this.#listeners.size;
+  }
+
   /** Calls `listener` after the worker or its jobs have changed. Returns a function that cancels this. */
   subscribe(worker: string, listener: Listener): () => void {
     if (this.#listeners.size === 0)

@@ -1,4 +1,4 @@
-import type { CompletedJob, JobStore, Writer } from '@mosaik/collections/extension';
+import { type CompletedJob, type JobStore, type Writer, workerKey } from '@mosaik/collections/extension';
 import { type Semaphore, sleep, type Timer, type TurnBudget, untraced, yieldNow } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
@@ -155,6 +155,14 @@ export class WorkerLease {
 
   get #isOutdated(): boolean {
     return !this.#isLeaving && this.#capacity !== this.#options.capacity();
+  }
+
+  /** Stops new assignments, but gives back no jobs. Resolves when the other workers that close now have sent this command, too. */
+  async refuseJobs(): Promise<void> {
+    this.#isLeaving = true;
+    // `leave` follows, and repeats its command if necessary.
+    this.#writer.run([{ type: 'delete', key: workerKey(this.id) }], { signal: this.signal }).catch(() => {});
+    await this.#options.commands.admit();
   }
 
   /** Gives back all jobs except those that are still being processed, and gets no more. */

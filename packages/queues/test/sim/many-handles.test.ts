@@ -117,6 +117,18 @@ describe('with many handles of one queue', () => {
       tasks.work((_, { attempt }) => attempt);
       expect(await (await added).result()).toBeOneOf([1, 2]);
     }));
+
+  it.each([8, 200])('closing one does not pass a job through its %d workers', (workers) =>
+    onNode(async ({ queues }, world) => {
+      const [own, tasks] = [await queues.open(Tasks), await queues.open(Tasks)];
+      for (let count = 0; count < workers; count++) own.work(() => -1);
+      await world.sleep(100);
+      const added = tasks.addAll([{ data: 1 }]);
+      await own.close();
+      tasks.work((_, { attempt }) => attempt);
+      expect(await (await added)[0]?.result()).toBeOneOf([1, 2]);
+    }),
+  );
 });
 
 /** Counts the calls of all further observers of changes. */

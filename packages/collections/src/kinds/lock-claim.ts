@@ -1,5 +1,6 @@
 import {
   AbortedError,
+  abortable,
   ClosedError,
   onAbort,
   sleep,
@@ -14,7 +15,7 @@ import {
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { WriteCondition, Writer } from '../definition.ts';
-import { endLater } from '../replica/end-later.ts';
+import { throwLater } from '../replica/end-later.ts';
 import type { QueueStore } from '../state/queue-store.ts';
 import { lockRules } from './lock-rules.ts';
 
@@ -126,10 +127,7 @@ export class LockClaim implements HeldLock {
     const { leaseMs, signal, shared, conditions } = options;
     const { live, runtime } = writer;
     // This process can no longer leave the queue, so its position would block other processes until the lease ends.
-    if (live?.closing.aborted === true) {
-      await endLater(runtime);
-      throw new ClosedError(CLOSED);
-    }
+    if (live?.closing.aborted === true) return await throwLater(runtime, new ClosedError(CLOSED));
     const key = bytesToHex(runtime.randomBytes(KEY_BYTES));
     // Closing the handle ends the lease. A later process of the same node does not, as it cannot know that this one has stopped.
     const [, id, handle] = writer.process;
@@ -137,9 +135,13 @@ export class LockClaim implements HeldLock {
     const [sentAtMs, epoch] = [runtime.now(), live?.epoch];
     const operation = { type: 'enqueue', key, priority: 0, value: NO_VALUE, lease } as const;
     try {
-      const { failed } = await writer.run([operation], { signal }, conditions?.());
+      // Without a quorum, the command stays pending if another handle keeps the group open.
+      const sent = writer.run([operation], { signal }, conditions?.());
+      const { failed } = await abortable(sent, WAITING, { signal: live?.closed });
       if (failed !== undefined) return undefined;
     } catch (thrown) {
+      if (thrown instanceof AbortedError && signal?.aborted !== true)
+        return await throwLater(runtime, new ClosedError(CLOSED));
       const { code, effect } = thrown as { readonly code?: string; readonly effect?: string };
       // The group may still add the position. It would block all other processes until its lease ends.
       if (effect === 'unknown') void leave(writer, { key, leaseMs });

@@ -1,5 +1,6 @@
+import { ITEMS_PER_TURN } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
-import { createDisk, type World } from '@mosaik/testing';
+import { countPerTurn, createDisk, type World } from '@mosaik/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   type Collection,
@@ -164,6 +165,36 @@ describe('processes that wait for a lock', () => {
       expect(first.door.waiting).toBe(1);
       cut.heal();
       await untilWaiting(world, first, 0);
+    }));
+
+  it('stop waiting without a quorum when their handle closes beside another one, and leave no entry', () =>
+    inWorld({ seed: 8 }, async (world) => {
+      const [first, second, third] = await startMembers(world, 3);
+      const own = await second.collections.open(Door, { consensus: { mayVote: false } });
+      const cut = world.faults.partition([first.host, third.host], [second.host, third.host]);
+      const acquiring = own.acquire({ leaseMs: 600_000 }).catch((error: unknown) => error);
+      await world.sleep(1_000);
+      void own.close();
+      expect(await Promise.race([acquiring, world.sleep(100)])).toMatchObject({ code: 'ERR_CLOSED' });
+      await world.sleep(20_000);
+      cut.heal();
+      await world.sleep(20_000);
+      expect(await first.door.tryAcquire()).toBeDefined();
+    }));
+
+  it('end over several turns if one signal aborts the calls of many handles', () =>
+    inWorld({ seed: 9 }, async (world) => {
+      const { collections, host } = await startNode(world, 'a');
+      await (await collections.open(Door)).acquire();
+      const request = new AbortController();
+      const ended = countPerTurn(host.runtime);
+      const waits: Promise<unknown>[] = [];
+      for (let count = 0; count < 3 * ITEMS_PER_TURN; count++)
+        waits.push((await collections.open(Door)).acquire({ signal: request.signal }).catch(ended.count));
+      await world.sleep(100);
+      request.abort();
+      await Promise.all(waits);
+      expect(ended.max).toBeLessThan(1.5 * ITEMS_PER_TURN);
     }));
 });
 

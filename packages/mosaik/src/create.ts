@@ -87,7 +87,8 @@ function assemble(parts: {
     () => store.close(),
   );
   const groupOptions = { ...withPreset(times.groups, options.groups), transport, discovery };
-  const { groups, collections, queues } = createReplication(groupOptions);
+  const { groups, collections, queues, gauges: groupGauges } = createReplication(groupOptions);
+  closers.unshift(async () => groupGauges[Symbol.dispose]());
   // Collections can be opened until the groups close.
   closers.unshift(() => collections.close({ signal: AbortSignal.abort() }));
   closers.unshift((waiting) => groups.close(waiting));

@@ -45,6 +45,7 @@ export function createReplication(
       close: closeQueues,
       [Symbol.asyncDispose]: closeQueues,
     },
+    gauges: { [Symbol.dispose]: () => deferred.parts?.gauges[Symbol.dispose]() },
   };
 }
 

@@ -1,8 +1,8 @@
-import type { Group } from '@mosaik/groups';
-import { type Labels, type Observation, type ObserveOptions, shortId } from '@mosaik/primitives';
+import type { Labels, Observation } from '@mosaik/primitives';
 import type { Store } from '@mosaik/store';
 import type { ChannelView } from '@mosaik/streams';
 import type { Inspected } from './inspection/inspect.ts';
+import { byLabel, type ObservedMetric, observeAll } from './observe.ts';
 import { VERSION } from './version.ts';
 import { isHealthy } from './why.ts';
 
@@ -10,10 +10,7 @@ interface Observed extends Inspected {
   readonly store: Store;
 }
 
-interface NodeMetric extends ObserveOptions {
-  readonly name: string;
-  readonly read: (node: Observed) => Iterable<Observation>;
-}
+type NodeMetric = ObservedMetric<Observed>;
 
 const METRICS: readonly NodeMetric[] = [
   {
@@ -83,73 +80,6 @@ const METRICS: readonly NodeMetric[] = [
     description: 'Number of datums that wait to be sent (`producer`) or read (`consumer`)',
     read: (node) => queued(node, 'lagDatums'),
   },
-  ofGroups('mosaik.groups.healthy', '1 if `why()` of the group returns `ok`, otherwise 0', (group) =>
-    Number(group.why().code === 'ok'),
-  ),
-  ofGroups('mosaik.groups.leader', '1 on the member that leads, 0 on others', ({ stats }) =>
-    Number(stats.role === 'leader'),
-  ),
-  ofGroups('mosaik.groups.term', 'Current term. It grows with each election', ({ stats }) => stats.term),
-  ofGroups(
-    'mosaik.groups.epoch',
-    'Number of times that the group was recovered from a surviving log',
-    ({ stats }) => stats.epoch,
-  ),
-  ofGroups('mosaik.groups.voters', 'Number of voters', ({ stats }) => stats.voters.length),
-  ofGroups('mosaik.groups.learners', 'Number of learners', ({ stats }) => stats.learners.length),
-  ofGroups('mosaik.groups.bonds', 'Members to which this member is connected', ({ stats }) => stats.bonds),
-  ofGroups('mosaik.groups.resting', '1 while the group is idle and sends no messages', ({ stats }) =>
-    Number(stats.isResting),
-  ),
-  ofGroups('mosaik.groups.last', 'Index of the last entry in the log', ({ stats }) => stats.log.lastIndex),
-  ofGroups(
-    'mosaik.groups.snapshot',
-    'Log index up to which the last snapshot contains entries',
-    ({ stats }) => stats.log.snapshot,
-  ),
-  ofGroups(
-    'mosaik.groups.committed',
-    'Log index up to which entries are committed',
-    ({ stats }) => stats.log.committed,
-  ),
-  ofGroups(
-    'mosaik.groups.applied',
-    'Log index up to which this member has applied entries',
-    ({ stats }) => stats.log.applied,
-  ),
-  ofGroups(
-    'mosaik.groups.pending',
-    'Commands and strong queries of this member that wait for an outcome',
-    ({ stats }) => ({ command: stats.pendingCommands, query: stats.pendingReads }),
-    { label: 'kind' },
-  ),
-  ofGroups(
-    'mosaik.groups.version',
-    'Version of the state machine that the group applies (`active`), and newest of this program (`own`)',
-    ({ stats: { version } }) => ({ active: version.active, own: version.own }),
-    { label: 'kind' },
-  ),
-  ofGroups('mosaik.groups.elections', 'Changes of the leader', ({ stats }) => stats.leaderChanges, {
-    kind: 'counter',
-  }),
-  ofGroups(
-    'mosaik.groups.snapshots',
-    'Snapshots that this member has made (`taken`) or received (`fetched`)',
-    ({ stats }) => ({ taken: stats.snapshotsTaken, fetched: stats.snapshotsFetched }),
-    { kind: 'counter', label: 'kind' },
-  ),
-  ofGroups(
-    'mosaik.groups.chunks.served',
-    'Parts of snapshots that this member has sent to others',
-    ({ stats }) => stats.snapshotChunksServed,
-    { kind: 'counter' },
-  ),
-  ofGroups(
-    'mosaik.groups.entries.fetched',
-    'Log entries that this member has requested from others to catch up',
-    ({ stats }) => stats.entriesFetched,
-    { kind: 'counter' },
-  ),
   {
     name: 'mosaik.functions.calls',
     description: 'Calls at the handlers of this node',
@@ -166,28 +96,6 @@ const METRICS: readonly NodeMetric[] = [
   },
 ];
 
-/** Creates a metric of each group. If `read` returns several values, `label` contains their names. */
-function ofGroups(
-  name: string,
-  description: string,
-  read: (group: Group<never, unknown, never, unknown>) => number | Readonly<Record<string, number>>,
-  { kind = 'gauge', label = '' }: { readonly kind?: 'counter' | 'gauge'; readonly label?: string } = {},
-): NodeMetric {
-  return {
-    name,
-    kind,
-    description,
-    *read({ groups }) {
-      for (const [id, group] of groups.joined) {
-        const value = read(group);
-        const labels = { group: shortId(id) };
-        if (typeof value === 'number') yield { labels, value };
-        else for (const one of byLabel(label, value)) yield { ...one, labels: { ...labels, ...one.labels } };
-      }
-    },
-  };
-}
-
 function ofProducers(name: string, description: string, field: 'datums' | 'bytes'): NodeMetric {
   return {
     name,
@@ -198,13 +106,6 @@ function ofProducers(name: string, description: string, field: 'datums' | 'bytes
       yield* byStream(streams.producers, ({ stats }) => stats[field]);
     },
   };
-}
-
-function byLabel(label: string, values: Readonly<Record<string, number>>): Observation[] {
-  return Object.entries(values).map(([name, value]) => ({
-    labels: { [label]: name } satisfies Labels,
-    value,
-  }));
 }
 
 /** Sums a value by the name of the stream. A node can have several consumers of a stream, and streams with different ids can have one name. */
@@ -228,12 +129,5 @@ function* queued({ streams }: Observed, field: 'lagBytes' | 'lagDatums'): Genera
 
 /** Adds the current state of a node to its metrics until it is disposed. Their values are computed only when they are read. */
 export function observeNode(node: Observed): Disposable {
-  const observed = METRICS.map(({ name, read, ...options }) =>
-    node.transport.metrics.observe(name, options, () => read(node)),
-  );
-  return {
-    [Symbol.dispose]: () => {
-      for (const metric of observed) metric[Symbol.dispose]();
-    },
-  };
+  return observeAll(node.transport.metrics, METRICS, node);
 }

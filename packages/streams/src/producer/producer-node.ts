@@ -207,7 +207,6 @@ export class ProducerNode<In> {
 
   flushed(options?: WaitOptions): Promise<void> {
     const dispatched = this.#fanout().flushed(options);
-    // Callers do not share this wait, because data returns to a flushed share when a member leaves.
     return dispatched.then(() => this.#shares?.flushed(options));
   }
 

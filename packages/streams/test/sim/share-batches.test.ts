@@ -1,6 +1,7 @@
 import { workPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';
+import { ShareFlushes } from '../../src/producer/shares/share-flushes.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { range } from '../support/traffic.ts';
 
@@ -141,6 +142,29 @@ it('a flush waits for data that has returned to a share since an earlier flush, 
     received.push(await busy.receive());
     await flushed;
     expect(received.sort()).toEqual([1, 2]);
+  }));
+
+it('concurrent flushes wait only once for each share, also if the first caller aborts', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, workerNode } = await startNodes(world, 'producerNode', 'workerNode');
+    const Numbers = stream<number>('numbers');
+    const producer = producerNode.streams.producer(Numbers);
+    const consumers = range(0, 10).map((n) => workerNode.streams.consumer(Numbers, { share: `share ${n}` }));
+    await producer.when().subscribed().minimumOf(10);
+    using waits = vi.spyOn(ShareFlushes.prototype, 'wait');
+    await producer.sendMany(range(0, 3));
+    const first = new AbortController();
+    const aborted = producer.flushed({ signal: first.signal }).catch((error: unknown) => error);
+    const onFlushed = vi.fn();
+    const flushed = Promise.all(range(0, 100).map(() => producer.flushed().then(onFlushed)));
+    await world.sleep(500);
+    first.abort();
+    expect(await aborted).toMatchObject({ code: 'ERR_ABORTED' });
+    await world.sleep(500);
+    expect(onFlushed).not.toHaveBeenCalled();
+    for (const consumer of consumers) for (const _ of range(0, 3)) await consumer.receive();
+    await flushed;
+    expect(waits.mock.calls.length).toBeLessThanOrEqual(20);
   }));
 
 it('a burst for many shares lets other events of the producer run, and reaches each share in order', () =>

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog, type Scope, type TimeSlices, type WaitOptions } from '@mosaik/primitives';
+import { createLog, type Scope, SingleFlight, type TimeSlices, type WaitOptions } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { Selector } from '../../criteria/filter.ts';
 import { forgetOldest } from '../../forget-oldest.ts';
@@ -57,6 +57,8 @@ export class Shares {
   readonly #empty = new Set<Share>();
   /** The ends of shares that no consumer has joined since. The next one receives a gap. */
   readonly #ends = new Map<string, ShareEnd>();
+  readonly #flushes = new SingleFlight<void>(() => 'flushing a stream');
+  #begunFlushes = 0;
   #hasAlerted = false;
   #hasDropped = false;
   /** Whether the loss of a share's data was reported, or will be at the end of the epoch. */
@@ -91,8 +93,13 @@ export class Shares {
   }
 
   /** Resolves when each share has given the data that was sent so far to its members, or has ended. */
-  async flushed(options?: WaitOptions): Promise<void> {
-    await Promise.all([...this.#shares.values()].map((share) => share.flushed(options)));
+  async flushed(options: WaitOptions = {}): Promise<void> {
+    // Callers join a flush only before it begins, because data returns to a flushed share when a member leaves.
+    await this.#flushes.run(String(this.#begunFlushes), options, async (signal) => {
+      await Promise.resolve();
+      this.#begunFlushes++;
+      await Promise.all([...this.#shares.values()].map((share) => share.flushed({ signal })));
+    });
   }
 
   /** Ends all shares at once. */

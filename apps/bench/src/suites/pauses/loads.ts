@@ -19,6 +19,7 @@ import { memory } from 'mosaik/store';
 import { TEXT } from '../collections/text.ts';
 import { ALONE, type Load, range, sliced } from './load.ts';
 import { queueLoads } from './queue-loads.ts';
+import { requestLoads } from './request-loads.ts';
 
 const Numbers = stream<number>('numbers');
 
@@ -129,6 +130,7 @@ export const loads: Readonly<Record<string, Load>> = {
     },
   },
   ...queueLoads,
+  ...requestLoads,
   'streams-1000-loop': {
     async prepare(node) {
       const definitions = range(1_000).map((index) => stream<string>(`stream ${index}`));

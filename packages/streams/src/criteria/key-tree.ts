@@ -98,13 +98,7 @@ export class KeyTree<Item> {
 
   /** Reports the items for a datum. An item may occur several times. */
   find(datum: unknown, onFound: (item: Item) => void): void {
-    if (this.#indexed !== undefined)
-      for (const { read, lookup, keys } of this.#indexed) {
-        const isComplete = read(datum);
-        // The items are reported afterwards, so that their time is not charged to all users of the field.
-        lookup.take((branch) => isComplete && branch.find(datum, onFound));
-        if (!isComplete) for (const item of keys.keys()) onFound(item);
-      }
+    if (this.#indexed !== undefined) for (const index of this.#indexed) findIn(index, datum, onFound);
     for (const item of this.#listed) onFound(item);
   }
 
@@ -167,11 +161,10 @@ export class KeyTree<Item> {
 
   #readerOf(field: string, { lookup, keys }: Omit<FieldIndex<Item>, 'read'>): Filter {
     let valuesLeft = 0;
-    const visit = visitValues(
-      field,
-      (value) => lookup.visit(value),
-      () => --valuesLeft < 0,
-    );
+    const visit = visitValues(field, {
+      visit: (value) => lookup.visit(value),
+      stops: () => --valuesLeft < 0,
+    });
     const read = (datum: unknown): boolean => {
       valuesLeft = this.#measure === undefined ? VALUES_PER_ITEM * keys.size : ALL_VALUES;
       visit(datum);
@@ -179,6 +172,17 @@ export class KeyTree<Item> {
     };
     return this.#measure?.(read, () => keys.keys()) ?? read;
   }
+}
+
+function findIn<Item>(
+  { read, lookup, keys }: FieldIndex<Item>,
+  datum: unknown,
+  onFound: (item: Item) => void,
+): void {
+  const isComplete = read(datum);
+  // The items are reported afterwards, so that their time is not charged to all users of the field.
+  lookup.take((branch) => isComplete && branch.find(datum, onFound));
+  if (!isComplete) for (const item of keys.keys()) onFound(item);
 }
 
 function choiceOf(key: IndexKey, score: number): KeyChoice {

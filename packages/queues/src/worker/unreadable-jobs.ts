@@ -17,6 +17,8 @@ export class UnreadableJobs {
   readonly #passedOn: TokenBuckets<'jobs'>;
   readonly #keyStarts: number;
   #hasReported = false;
+  /** Time at which the job that was delayed last is offered again, by the monotonic clock. */
+  #lastReturnMs = 0;
 
   /** @param keyStarts Number of jobs with the same key that may start in a period. 0 if there is no limit. */
   constructor(writer: Writer, keyStarts: number) {
@@ -34,19 +36,33 @@ export class UnreadableJobs {
       job.id,
       message,
     );
-    const mayPassOn = this.#mayPassOn(job) && this.#passedOn.take('jobs');
-    if (mayPassOn && job.starts % VISITS !== 0) return 0;
-    const rounds = mayPassOn ? job.starts / VISITS : job.starts;
-    // The starts also count the visits without a delay, so the age of the job limits the doubling.
-    const ageMs = Math.max(0, Math.round(job.sinceMs - job.addedAtMs));
-    return Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (rounds - 1), DELAY_MIN_MS + ageMs);
+    const { table } = this.#writer.store as JobStore;
+    const others = () =>
+      Iterator.from(table.workers()).filter(({ id, isLost }) => id !== job.worker && !isLost);
+    // Each visit counts as a start of the job's key, and half of these are left for other jobs.
+    const isLimited = job.key !== null && table.usage(job.key).starts > this.#keyStarts / 2;
+    if (isLimited || others().next().done === true) return delayOf(job, job.starts);
+    const mayPassOn = job.starts % VISITS !== 0 && others().some(({ active, capacity }) => active < capacity);
+    if (mayPassOn && this.#passedOn.take('jobs')) return 0;
+    // If the other workers are only busy, they may be able to read the job, and its delay grows slowly.
+    const rounds = mayPassOn ? job.starts : Math.ceil(job.starts / VISITS);
+    return Math.max(delayOf(job, rounds), this.#nextReturnInMs());
   }
 
-  /** Whether another worker is free. Each visit counts as a start of the job's key, and half of these are left for other jobs. */
-  #mayPassOn({ worker, key }: Job): boolean {
-    const { table } = this.#writer.store as JobStore;
-    if (key !== null && table.usage(key).starts > this.#keyStarts / 2) return false;
-    const workers = Iterator.from(table.workers());
-    return workers.some(({ id, active, capacity, isLost }) => id !== worker && active < capacity && !isLost);
+  /**
+   * Lets the jobs of a backlog return one by one. If they returned together, this worker would delay nearly all of them again while a worker that
+   * can read them is busy with a few.
+   */
+  #nextReturnInMs(): number {
+    const nowMs = this.#writer.runtime.now();
+    const delayMs = (Math.max(0, this.#lastReturnMs - nowMs) + 1_000 / PASSED_ON.perSecond) % DELAY_MAX_MS;
+    this.#lastReturnMs = nowMs + delayMs;
+    return Math.round(delayMs);
   }
+}
+
+/** Returns a delay in ms that doubles with each round. The starts also count the visits without a delay, so the age of the job limits it. */
+function delayOf({ sinceMs, addedAtMs }: Job, rounds: number): number {
+  const ageMs = Math.max(0, Math.round(sinceMs - addedAtMs));
+  return Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (rounds - 1), DELAY_MIN_MS + ageMs);
 }

@@ -281,6 +281,18 @@ describe('a job', () => {
     }),
   );
 
+  it('of a backlog keeps the worker that can read it busy, although an idle one cannot', () =>
+    onNode(async ({ queues }, world) => {
+      collectAlerts();
+      const before = await queues.open(queue('tasks', { schema: z.string() }));
+      const after = await queues.open(queue('tasks', { schema: z.number() }));
+      before.work(() => {}, { concurrency: 10 });
+      after.work(() => world.sleep(100), { concurrency: 5 });
+      await after.addAll(Array.from({ length: 300 }, (_, data) => ({ data })));
+      // The worker alone would need 6 s.
+      await world.until(() => after.counts.completed === 300, { withinMs: 10_000 });
+    }));
+
   it('that is old is offered again a second after the free workers have refused it', () =>
     onNode(async ({ queues }, world) => {
       collectAlerts();

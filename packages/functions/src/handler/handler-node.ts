@@ -10,7 +10,6 @@ import {
   randomId,
   shortId,
   startSpan,
-  TokenBuckets,
   TurnBudget,
   toError,
 } from '@mosaik/primitives';
@@ -25,13 +24,12 @@ import type { FunctionMetrics } from '../metrics.ts';
 import { type AccessOptions, refusalOf, ticketRefusalOf } from './access.ts';
 import { CallQueue } from './call-queue.ts';
 import { type CallerCounts, CountsByCaller } from './caller-counts.ts';
+import { ErrorLog } from './error-log.ts';
 import { HandledCall, type ReceivedCall } from './handled-call.ts';
 import type { CallContext, CallerStats, Handler, HandlerStats } from './handler.ts';
 import { QueueRelief } from './queue-relief.ts';
 
 const QUEUE_FULL = 'the queue of the handler is full';
-/** Limits the printed stack traces. A failed database would otherwise cause megabytes of them in each second. */
-const STACKS = { perSecond: 1, burst: 10 };
 
 /** A handler function whose types are not known. */
 export type RunCall = (request: unknown, context: CallContext) => unknown;
@@ -62,7 +60,7 @@ export class HandlerNode extends Closable implements Handler {
   #ended = 0;
   #failed = 0;
   #refused = 0;
-  #stacks: TokenBuckets<undefined> | undefined;
+  #errorLog: ErrorLog | undefined;
   #onIdle: (() => void) | undefined;
 
   constructor(options: HandlerNodeOptions) {
@@ -376,19 +374,18 @@ export class HandlerNode extends Closable implements Handler {
     // The caller may know how to get a smaller response. Other errors may contain internal details.
     const what =
       error instanceof EncodeError ? `the response is invalid: ${error.message}` : 'the handler failed';
-    const message = `${what}; its log contains the error with the reference ${reference}`;
-    incoming.fail({ code: FunctionCode.Failed, message });
     const { onError } = settings;
-    if (onError === undefined) this.#print(error, reference);
-    else
+    const isLogged = onError !== undefined || this.#print(error, reference);
+    const where = isLogged
+      ? `its log contains the error with the reference ${reference}`
+      : 'its log omits the error, because too many calls fail';
+    incoming.fail({ code: FunctionCode.Failed, message: `${what}; ${where}` });
+    if (onError !== undefined)
       safeCall(scope, 'onError', { call: () => onError(error, { caller, reference }), otherwise: undefined });
   }
 
-  #print(error: Error, reference: string): void {
-    const { scope, log } = this.#options;
-    this.#stacks ??= new TokenBuckets(scope.runtime, STACKS);
-    const shown = this.#stacks.take(undefined) ? error : `${error.name}: ${error.message}`;
-    // The message may contain a request. `%o` escapes its line breaks.
-    log.alert('the handler of %s failed, reference %s: %o', this.name, reference, shown);
+  #print(error: Error, reference: string): boolean {
+    this.#errorLog ??= new ErrorLog(this.name, this.#options);
+    return this.#errorLog.print(error, reference);
   }
 }

@@ -249,6 +249,25 @@ describe('an error that the function does not declare', () => {
       await errorOf(work('x'));
       expect(printed.at(-1)).toContain('failures.test.ts');
     }));
+
+  it('is shortened or omitted if thousands of calls fail, and the next line counts the omitted ones', () =>
+    inWorld({ seed: 8 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      const printed: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => printed.push(message)) };
+      const failure = new RangeError('x'.repeat(20_000));
+      handler.functions.handler(Work, () => Promise.reject(failure));
+      const work = caller.functions.caller(Work);
+      const errors = await Promise.all(Array.from({ length: 1_500 }, () => errorOf(work('x'))));
+      expect(printed.length).toBeLessThan(1_100);
+      expect(printed.filter(({ length }) => length > 1_200)).toHaveLength(10);
+      const omitted = errors.filter(({ message }) => message.includes('its log omits the error'));
+      expect(omitted).toHaveLength(errors.length - printed.length);
+      await world.sleep(1_000);
+      await errorOf(work('x'));
+      const counts = printed.map((line) => Number(/omitted: (\d+)\)$/.exec(line)?.[1] ?? 0));
+      expect(counts.reduce((sum, count) => sum + count)).toBe(omitted.length);
+    }));
 });
 
 describe('closing a handler', () => {

@@ -149,7 +149,7 @@ export class Shares {
       scope,
       epoch,
       slices,
-      lostFrom: this.#ends.get(key)?.lostFrom,
+      earlier: this.#ends.get(key),
       onChange: () => {
         if (share.members.size === 0 && this.#shares.get(key) === share) this.#empty.add(share);
         else this.#empty.delete(share);

@@ -30,8 +30,7 @@ export class HandshakeLimiter {
     return {
       denyInboundConnection: async (connection) => {
         this.#enter(connection);
-        await firstByte(connection);
-        return false;
+        return !(await hasFirstByte(connection));
       },
       denyInboundUpgradedConnection: (_, connection) => {
         this.#leave(connection);
@@ -83,11 +82,16 @@ export class HandshakeLimiter {
   }
 }
 
-/** Waits for the first byte of the other side. Until then the handshake does not start, so a silent socket uses few resources. */
-async function firstByte(connection: MultiaddrConnection): Promise<void> {
+/**
+ * Waits for the first byte of the other side. Until then the handshake does not start, so a silent socket uses few resources. Resolves with false
+ * if the socket closes first. libp2p would otherwise keep it until its timeout.
+ */
+async function hasFirstByte(connection: MultiaddrConnection): Promise<boolean> {
   const { socket } = connection as { socket?: Socket };
-  if (socket === undefined || socket.bytesRead > 0) return;
-  await new Promise((resolve) => socket.once('data', resolve));
+  if (socket === undefined) return true;
+  if (socket.bytesRead === 0 && !socket.destroyed)
+    await new Promise((resolve) => socket.once('data', resolve).once('close', resolve));
+  return socket.bytesRead > 0;
 }
 
 function isSilent(connection: MultiaddrConnection): boolean {

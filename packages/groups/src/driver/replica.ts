@@ -84,6 +84,8 @@ export class Replica {
   #applied: LogIndex;
   #appliedBytes = 0;
   #appliedWeight = 0;
+  /** Number of entries that this replica has applied. */
+  appliedEntries = 0;
   /** Monotonic time since which each entry has needed several slices. */
   #slowSinceMs: number | undefined;
 
@@ -330,6 +332,7 @@ export class Replica {
       this.#appliedBytes += entry.data.length;
       this.#appliedWeight += weightOf(entry);
     }
+    this.appliedEntries += count;
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
     // The observer may take a snapshot.

@@ -2,8 +2,9 @@ import type { LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage, type Storage } from '@mosaik/raft-log';
 import { keyValue } from '@mosaik/state-machine';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
+import { LogMemory } from '../../src/member/incarnation/log-memory.ts';
 import { inWorld } from '../support/world.ts';
 import { type Node, startCluster, startNode } from './cluster.ts';
 
@@ -36,6 +37,14 @@ it.runIf(isLongSimulation)(
       );
     }),
 );
+
+it('the limit for logs in memory counts the memory of small entries, which exceeds their data', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group } = await startNode(world, 'first', { storage: memory() });
+    using applied = vi.spyOn(LogMemory.prototype, 'applied');
+    for (let value = 0; value < 100; value++) await group.execute({ put: 'x', value });
+    expect(applied.mock.lastCall?.[0].appliedBytes).toBeGreaterThan(100 * 200);
+  }));
 
 it('a member that has caught up no longer keeps the others from pruning their logs', () =>
   inWorld({ seed: 2 }, async (world) => {

@@ -1,5 +1,7 @@
 import { budgetPerRuntime, IndexedQueue, type MemoryAccount, type Runtime } from '@mosaik/primitives';
 
+/** Memory that an entry takes in addition to its data. */
+export const ENTRY_BYTES = 176;
 /** Maximum size that one log reports to the budget. A busy group with a small state keeps about this much. */
 const COUNTED_BYTES_MAX = 32 * 1024 ** 2;
 /** Limits the entries in all logs in memory of a process. Three busy groups stay below it. */

@@ -6,7 +6,7 @@ import type { RetentionLeases } from '../../catch-up/retention-leases.ts';
 import type { Replica } from '../../driver/replica.ts';
 import type { ConsensusSettings } from '../../options.ts';
 import type { Lineage } from '../../wire/lineage.ts';
-import { type LogMark, LogMemory } from './log-memory.ts';
+import { ENTRY_BYTES, type LogMark, LogMemory } from './log-memory.ts';
 import { type Capture, writeSnapshot } from './log-recovery.ts';
 import { SnapshotPacer } from './snapshot-pacer.ts';
 import { StateSize } from './state-size.ts';
@@ -144,7 +144,8 @@ export class Snapshots {
    */
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
-    this.#memory?.applied({ index, appliedBytes: replica.appliedBytes }, this.#bytes);
+    const appliedBytes = replica.appliedBytes + ENTRY_BYTES * replica.appliedEntries;
+    this.#memory?.applied({ index, appliedBytes }, this.#bytes);
     this.#size.changed();
     if (!this.#isDue(index)) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;

@@ -304,15 +304,20 @@ export class SimTransport implements Transport, ConnectionListener {
   async #dialPeer(peer: PeerId, signal: AbortSignal | undefined): Promise<ConnectionSide> {
     const addresses = this.#addressBook.get(peer) ?? [];
     let cause: unknown;
+    let isRefused = addresses.length > 0;
     for (const text of addresses) {
       try {
         return await this.#dialAddress(text, peer, signal);
       } catch (error) {
         if (!(error instanceof PeerUnreachableError)) throw error;
         cause = error.cause;
+        isRefused &&= error.reason === 'refused';
       }
     }
-    throw new PeerUnreachableError(shortId(peer), addresses, { cause });
+    throw new PeerUnreachableError(shortId(peer), addresses, {
+      cause,
+      reason: isRefused ? 'refused' : undefined,
+    });
   }
 
   #dialAddress(

@@ -1,5 +1,5 @@
 import { type EventSource, jitter, type PeerId, type Runtime, type Scope } from '@mosaik/primitives';
-import type { Address, Transport } from '@mosaik/transport';
+import type { Transport } from '@mosaik/transport';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { peerInfo } from '../catalog/peer-info.ts';
 import type { PeerRecord } from '../catalog/record.ts';
@@ -27,7 +27,7 @@ interface UpdatesOptions {
   /** Called with each newer entry of a peer. `hasChanged` is false if only its version is new. */
   readonly onEntry: (entry: PeerEntry, hasChanged: boolean) => void;
   /** Called when a peer is no longer in the catalog. */
-  readonly onGone: (peer: PeerId, addresses: readonly Address[], reason: DepartureReason) => void;
+  readonly onGone: (peer: PeerId, last: PeerEntry, reason: DepartureReason) => void;
 }
 
 /** Applies changes to the catalog, and reports each of them once: as an event, to the transport, and to the other parts of discovery. */
@@ -110,7 +110,7 @@ export class CatalogUpdates {
     const record = remove();
     if (record === undefined) return;
     transport.setAddresses(peer, []);
-    onGone(peer, record.entry.addresses, reason);
+    onGone(peer, record.entry, reason);
     events.emit({ type: 'departed', peer: peerInfo(record.entry, record.rttMs), reason });
   }
 }

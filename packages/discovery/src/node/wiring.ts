@@ -8,7 +8,7 @@ import {
   type Scope,
   type WatchSource,
 } from '@mosaik/primitives';
-import type { Address, Transport } from '@mosaik/transport';
+import type { Transport } from '@mosaik/transport';
 import { Announcer } from '../announce/announcer.ts';
 import { CatalogState } from '../catalog/catalog-state.ts';
 import { Clocks } from '../catalog/clocks.ts';
@@ -150,10 +150,10 @@ export class DiscoveryWiring {
       peers: () => this.state.peers(),
       publish: (bytes) => this.gossip.publish({ kind: 'revocation', bytes }),
       onExpelled: (peer, { code }) => {
-        const addresses = this.state.get(peer)?.entry.addresses ?? [];
+        const entry = this.state.get(peer)?.entry;
         this.updates.expel(peer);
         // If all passes expire together, the nodes need these addresses to find each other after the renewal.
-        if (code === 'expired') this.overlay.lost(peer, addresses);
+        if (code === 'expired' && entry !== undefined) this.overlay.lost(entry);
       },
     });
   }
@@ -244,17 +244,18 @@ export class DiscoveryWiring {
         this.overlay.found(entry.peer, hasChanged);
         this.overlay.wake();
       },
-      onGone: (peer, addresses, reason) => {
+      onGone: (peer, last, reason) => {
         this.detector.onGone(peer);
-        if (reason === 'dead') this.#onDead(peer, addresses);
+        if (reason === 'dead') this.#onDead(last);
         this.overlay.wake();
       },
     });
   }
 
   /** Closes the connection to a failed peer, unless it returns or a link uses the connection. The transport checks unused connections rarely. */
-  #onDead(peer: PeerId, addresses: readonly Address[]): void {
-    this.overlay.lost(peer, addresses);
+  #onDead(last: PeerEntry): void {
+    const { peer } = last;
+    this.overlay.lost(last);
     this.scope.after(DEAD_CONNECTION_MS, () => {
       if (this.state.get(peer) !== undefined || !this.transport.connections.value.has(peer)) return;
       if (busyPeers(this.transport).has(peer)) return;

@@ -1,4 +1,4 @@
-import { jitter, type PeerId, randomInt, type Scope } from '@mosaik/primitives';
+import { jitter, type PeerId, randomInt, type Scope, type Timer } from '@mosaik/primitives';
 import { type Address, isAtRelay, withoutPeerId } from '@mosaik/transport';
 
 /** Maximum number of remembered peers. The one that was lost first is removed first. */
@@ -8,11 +8,18 @@ const REMEMBERED_MS = 24 * 3_600_000;
 const INTERVAL_MS = 1_500;
 /** Mean number of nodes that dial the same lost peer in an interval, however large the network is. */
 const DIALLERS = 8;
+/** After a refused dial, a peer is not dialled for this share of the time since its loss, up to a limit in ms. */
+const REFUSED_SHARE = 1 / 20;
+const REFUSED_MS_MAX = 30_000;
 
 interface Contact {
   /** Addresses at relays are omitted. A peer that connects to a relay syncs with it, and a lost relay is dialled itself. */
   readonly addresses: readonly Address[];
+  /** Whether the peer has no bootstrap address. After a restart, it must be contacted before it decides which node may found a group. */
+  readonly isOrigin: boolean;
   readonly lostAtMs: number;
+  /** The peer is not dialled before this time. */
+  dueAtMs: number;
 }
 
 interface LostContactsOptions {
@@ -31,17 +38,24 @@ interface LostContactsOptions {
 export class LostContacts {
   readonly #options: LostContactsOptions;
   readonly #contacts = new Map<PeerId, Contact>();
-  #isWaiting = false;
+  #timer: Timer | undefined;
+  /** Whether the timer waits for longer than an interval, because no peer is due. */
+  #isSleeping = false;
 
   constructor(options: LostContactsOptions) {
     this.#options = options;
   }
 
-  add(peer: PeerId, announced: readonly Address[]): void {
+  add(peer: PeerId, announced: readonly Address[], isOrigin = false): void {
     if (announced.length === 0) return;
     const addresses = announced.filter((address) => !isAtRelay(address));
     this.#contacts.delete(peer);
-    this.#contacts.set(peer, { addresses, lostAtMs: this.#options.scope.runtime.now() });
+    this.#contacts.set(peer, {
+      addresses,
+      isOrigin,
+      lostAtMs: this.#options.scope.runtime.now(),
+      dueAtMs: 0,
+    });
     if (this.#contacts.size > MAX_CONTACTS) this.#forget(this.#contacts.keys().next().value as PeerId);
     this.#dialLater();
   }
@@ -54,12 +68,23 @@ export class LostContacts {
     return this.#contacts.has(peer);
   }
 
+  /** Reports that the host of a peer has refused a dial. Its process has probably crashed, and will contact this network itself if it restarts. */
+  refused(peer: PeerId): void {
+    const { scope, count } = this.#options;
+    const contact = this.#contacts.get(peer);
+    if (contact === undefined || contact.isOrigin || count() === 0) return;
+    const nowMs = scope.runtime.now();
+    contact.dueAtMs = nowMs + Math.min(REFUSED_MS_MAX, REFUSED_SHARE * (nowMs - contact.lostAtMs));
+  }
+
   #dialLater(): void {
     const { scope } = this.#options;
-    if (this.#isWaiting || this.#contacts.size === 0) return;
-    this.#isWaiting = true;
-    scope.after(jitter(scope.runtime, INTERVAL_MS, 0.3), () => {
-      this.#isWaiting = false;
+    if ((this.#timer !== undefined && !this.#isSleeping) || this.#contacts.size === 0) return;
+    const dueInMs = Math.min(...this.#contacts.values().map(({ dueAtMs }) => dueAtMs)) - scope.runtime.now();
+    this.#isSleeping = dueInMs > 0;
+    this.#timer?.cancel();
+    this.#timer = scope.after(Math.max(0, dueInMs) + jitter(scope.runtime, INTERVAL_MS, 0.3), () => {
+      this.#timer = undefined;
       this.#forgetOld();
       this.#dialOne();
       this.#dialLater();
@@ -69,8 +94,9 @@ export class LostContacts {
   /** The nodes of the smaller part of a partitioned network dial in each interval. Those of a much larger part skip most intervals. */
   #dialOne(): void {
     const { scope, count, isDialling, dial } = this.#options;
+    const nowMs = scope.runtime.now();
     const candidates = [...this.#contacts].filter(
-      ([peer, { addresses }]) => addresses.length > 0 && !isDialling(peer),
+      ([peer, { addresses, dueAtMs }]) => addresses.length > 0 && dueAtMs <= nowMs && !isDialling(peer),
     );
     const slots = Math.max(candidates.length, Math.ceil(count() / DIALLERS));
     const chosen = candidates[randomInt(scope.runtime, slots)];

@@ -1,5 +1,12 @@
 import { jitter, type PeerId, type Scope, sample, type Timer, withTimeout } from '@mosaik/primitives';
-import { type Address, type Connection, isAtRelay, type Transport } from '@mosaik/transport';
+import {
+  type Address,
+  type Connection,
+  isAtRelay,
+  PeerUnreachableError,
+  type Transport,
+} from '@mosaik/transport';
+import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { Bootstrap } from './bootstrap.ts';
 import { LostContacts } from './lost-contacts.ts';
 
@@ -188,8 +195,8 @@ export class Overlay {
   }
 
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */
-  lost(peer: PeerId, addresses: readonly Address[]): void {
-    this.#lost.add(peer, addresses);
+  lost({ peer, addresses, isOrigin }: Pick<PeerEntry, 'peer' | 'addresses' | 'isOrigin'>): void {
+    this.#lost.add(peer, addresses, isOrigin);
     // In a divided overlay, many peers can fail together with all of their neighbours.
     if (this.#outOfReach !== undefined) this.#probeRandomPeer();
   }
@@ -301,8 +308,9 @@ export class Overlay {
         await withTimeout(scope.runtime, options, (until) => reach(peer, until));
         this.#failedAtMs.delete(peer);
         onReached(peer);
-      } catch {
+      } catch (thrown) {
         this.#failedAtMs.set(peer, scope.runtime.now());
+        if (thrown instanceof PeerUnreachableError && thrown.reason === 'refused') this.#lost.refused(peer);
         if (!signal.aborted) this.#onUnreachable(peer);
       } finally {
         this.#dialling.delete(peer);

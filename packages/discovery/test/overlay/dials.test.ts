@@ -52,7 +52,7 @@ async function dialsOf(world: World, dialMs: number) {
   };
   const overlay = overlayWith(connections, { scope, reach });
   overlay.start();
-  for (const peer of LOST) overlay.lost(peer, ['/sim/lost' as Address]);
+  for (const peer of LOST) overlay.lost({ peer, addresses: ['/sim/lost' as Address], isOrigin: false });
   await world.sleep(60_000);
   await scope.close();
   return { dials, connected: connections.value.size };

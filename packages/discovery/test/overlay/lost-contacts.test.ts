@@ -17,6 +17,8 @@ interface Fixture {
   readonly catalog: Map<PeerId, readonly Address[]>;
   readonly dialled: (readonly Address[])[];
   readonly forgotten: PeerId[];
+  /** The peers whose hosts refuse dials. */
+  readonly refusing: Set<PeerId>;
 }
 
 async function withContacts(members: number, test: (fixture: Fixture) => Promise<void>): Promise<void> {
@@ -26,18 +28,22 @@ async function withContacts(members: number, test: (fixture: Fixture) => Promise
   );
   const dialled: Fixture['dialled'] = [];
   const forgotten: PeerId[] = [];
+  const refusing = new Set<PeerId>();
   const run = async (): Promise<void> => {
     await using scope = createScope({ runtime: world.runtime, name: 'test', onError: () => {} });
-    const contacts = new LostContacts({
+    const contacts: LostContacts = new LostContacts({
       scope,
       count: () => catalog.size,
       peers: () => [...catalog.keys()],
       addressesOf: (peer) => catalog.get(peer) ?? [],
       isDialling: () => false,
-      dial: (_, addresses) => dialled.push(addresses),
+      dial(peer, addresses) {
+        dialled.push(addresses);
+        if (refusing.has(peer)) scope.after(1, () => contacts.refused(peer));
+      },
       onForgotten: (peer) => forgotten.push(peer),
     });
-    await test({ world, contacts, catalog, dialled, forgotten });
+    await test({ world, contacts, catalog, dialled, forgotten, refusing });
   };
   await world.run(run, { maxVirtualMs: 48 * HOUR_MS });
 }
@@ -78,6 +84,33 @@ describe('lost contacts', () => {
       expect(dialled.length / INTERVALS).toBeCloseTo(row.share, 1);
     }),
   );
+
+  it('are dialled less and less often while their hosts refuse, which does not delay another peer', () =>
+    withContacts(1, async ({ world, contacts, dialled, refusing }) => {
+      refusing.add(lost);
+      contacts.add(lost, ['sim://crashed']);
+      await world.sleep(15_000);
+      expect(dialled.length).toBeGreaterThan(7);
+      await world.sleep(HOUR_MS);
+      dialled.length = 0;
+      await world.sleep(HOUR_MS);
+      expect(dialled.length).toBeGreaterThan(100);
+      expect(dialled.length).toBeLessThanOrEqual(120);
+      dialled.length = 0;
+      await world.until(() => dialled.length > 0, { withinMs: 40_000 });
+      await world.sleep(5_000);
+      contacts.add(member, ['sim://partitioned']);
+      await world.sleep(2_000);
+      expect(dialled.at(-1)).toEqual(['sim://partitioned']);
+    }));
+
+  it('are dialled in each interval by a node that is alone, also if their hosts refuse', () =>
+    withContacts(0, async ({ world, contacts, dialled, refusing }) => {
+      refusing.add(lost);
+      contacts.add(lost, ['sim://crashed']);
+      await world.sleep(HOUR_MS);
+      expect(dialled.length / INTERVALS).toBeCloseTo(1, 1);
+    }));
 
   it('are forgotten without a dial when another member has their addresses', () =>
     withContacts(1, async ({ world, contacts, catalog, dialled, forgotten }) => {

@@ -177,36 +177,6 @@ describe('many consumers on one node', () => {
       expect(healthy.stats.gaps).toBe(0);
     });
   });
-
-  it('wait for a hung share only once, and again after it has read data', () =>
-    inWorld({ seed: 5, network }, async (world) => {
-      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-      const producer = await startProducer(producerNode);
-      const healthy = consumerNode.streams.consumer(Items);
-      const stuck = consumerNode.streams.consumer(Items, { share: 'workers' });
-      await producer.when().subscribed().minimumOf(2);
-      const flow = flood(producer);
-      const readUntil = async (isDone: () => boolean): Promise<number> => {
-        let [lastMs, stalls] = [world.now, 0];
-        while (!isDone()) {
-          await healthy.receive();
-          if (world.now - lastMs > 10_000) stalls++;
-          lastMs = world.now;
-        }
-        return stalls;
-      };
-      expect(await readUntil(() => producer.stats.droppedTooSlow === 3)).toBe(1);
-      await readUntil(() => producer.consumers.length === 2);
-      const { datums } = producer.stats;
-      let n = 0;
-      void (async () => {
-        while (n < datums) ({ n } = await stuck.receive());
-      })();
-      await readUntil(() => n >= datums);
-      const dropped = producer.stats.droppedTooSlow;
-      expect(await readUntil(() => producer.stats.droppedTooSlow > dropped)).toBe(1);
-      await flow.stop();
-    }));
 });
 
 describe('a producer with a fixed pace', () => {

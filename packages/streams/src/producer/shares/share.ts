@@ -45,8 +45,6 @@ export interface ShareEnd {
   readonly lostFrom: Sequence;
   /** Whether the members have processed all data that was sent while the share existed. */
   readonly isComplete: boolean;
-  /** The processes of its members, if none of them has taken data for a minute. */
-  readonly hung: readonly number[];
 }
 
 interface ShareOptions {
@@ -56,8 +54,8 @@ interface ShareOptions {
   readonly slices: TimeSlices;
   /** Sequence number at which the share begins. */
   readonly first: Sequence;
-  /** The end of an earlier share of the same name. */
-  readonly earlier: ShareEnd | undefined;
+  /** First sequence number of the data that an earlier share of the same name has lost. */
+  readonly lostFrom: Sequence | undefined;
   /** Receives the data of the share like a single consumer. */
   readonly source: Link<Uint8Array>;
   /** Number of messages that were sent to `source`. */
@@ -97,8 +95,6 @@ export class Share {
   #takenMessages = 0;
   #lostFrom: Sequence | undefined;
   #sentAtMs: number;
-  /** The hung processes of the earlier share, until a member reports progress or another process joins. */
-  #hung: readonly number[];
   /** Whether the producer has accepted the share. It does so when the data before `first` is persisted, see `Subscriber.begin`. */
   #hasBegun = false;
   #isOver = false;
@@ -110,8 +106,7 @@ export class Share {
     this.#flushes = new ShareFlushes(options.scope, HUNG_MS / 10, () => this.#progress());
     this.#next = options.first;
     this.#sentAtMs = options.scope.runtime.now();
-    this.#lostFrom = options.earlier?.lostFrom;
-    this.#hung = options.earlier?.hung ?? [];
+    this.#lostFrom = options.lostFrom;
     this.ended = new Promise((resolve) => {
       options.scope.spawn('share', (closing) => this.#run(closing).finally(resolve));
     });
@@ -121,7 +116,6 @@ export class Share {
   add(member: ShareMember): void {
     this.#timer?.cancel();
     if (this.#hasBegun) this.#accept(member);
-    if (!this.#hung.includes(member.info.process)) this.#hung = [];
     this.members.add(member);
     // All producers would otherwise have the same order, and those that send together would choose the same member.
     this.#idle.splice(randomInt(this.#options.scope.runtime, this.#idle.length + 1), 0, member);
@@ -139,9 +133,9 @@ export class Share {
     if (this.#lostFrom !== undefined) this.#lostFrom = first;
   }
 
-  /** Time in ms since a member was last given data. Hung members subscribe again, and must not hold up other consumers each time. */
+  /** Time in ms since a member was last given data. */
   stalledMs(nowMs: number): number {
-    return this.#hung.length > 0 ? Number.POSITIVE_INFINITY : nowMs - this.#sentAtMs;
+    return nowMs - this.#sentAtMs;
   }
 
   /** Resolves when the data that was sent to the share so far was given to members, or the share has ended. */
@@ -329,7 +323,6 @@ export class Share {
       this.#rejected.add(rejected, member, [...this.members]);
     }
     member.processed(count);
-    if (count > 0 && this.#hung.length > 0) this.#hung = [];
     if (member.unread.length === 0 && !this.#idle.includes(member)) this.#idle.push(member);
   }
 
@@ -379,13 +372,11 @@ export class Share {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#timer?.cancel();
-    const { scope, source, first, onEnd } = this.#options;
+    const { source, first, onEnd } = this.#options;
     // If no member was accepted, the gap of the earlier share is still due.
     const unread = (this.#lostFrom ?? first) < first ? this.#lostFrom : this.#firstUnread;
-    const isHung = this.#idle.length === 0 && this.stalledMs(scope.runtime.now()) >= 2 * HUNG_MS;
-    const hung = isHung ? [...this.members].map(({ info }) => info.process) : [];
     // A consumer that returns from now on begins another share.
-    onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined, hung });
+    onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
     void source.close();
     for (const member of this.members) member.close(code);
     this.#reportProgress();

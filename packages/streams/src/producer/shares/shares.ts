@@ -149,7 +149,7 @@ export class Shares {
       scope,
       epoch,
       slices,
-      earlier: this.#ends.get(key),
+      lostFrom: this.#ends.get(key)?.lostFrom,
       onChange: () => {
         if (share.members.size === 0 && this.#shares.get(key) === share) this.#empty.add(share);
         else this.#empty.delete(share);

@@ -310,7 +310,9 @@ export class Overlay {
         onReached(peer);
       } catch (thrown) {
         this.#failedAtMs.set(peer, scope.runtime.now());
-        if (thrown instanceof PeerUnreachableError && thrown.reason === 'refused') this.#lost.refused(peer);
+        const isRefused = thrown instanceof PeerUnreachableError && thrown.reason === 'refused';
+        // A peer that restarts cannot find the network while its bootstrap nodes are down.
+        if (isRefused && this.bootstrapProblems.size === 0) this.#lost.refused(peer);
         if (!signal.aborted) this.#onUnreachable(peer);
       } finally {
         this.#dialling.delete(peer);

@@ -27,6 +27,15 @@ describe('a peer that has crashed ten minutes ago', () => {
       expect(await dialsAfterCrash(world, third, first)).toBeOneOf([1, 2]);
     }));
 
+  it('is dialled in each interval while a bootstrap node is down', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [first, second, third] = await startChain(world);
+      await startNode(world.host('fourth'), { bootstrap: ['sim://second'] });
+      await first.discovery.close();
+      first.host.crash({ mode: 'kill' });
+      expect(await dialsAfterCrash(world, third, second)).toBeGreaterThan(35);
+    }));
+
   it('is dialled every 1.5 s if it has no bootstrap address', () =>
     inWorld({ seed: 1 }, async (world) => {
       const [first, , third] = await startChain(world);

@@ -157,7 +157,10 @@ export class WorkerLease {
     return !this.#isLeaving && this.#capacity !== this.#options.capacity();
   }
 
-  /** Stops new assignments, but gives back no jobs. Resolves when the other workers that close now have sent this command, too. */
+  /**
+   * Stops new assignments, but gives back no jobs. Resolves when the other workers that close now have sent this command, too.
+   * Only for an idle worker, because the group may remove it.
+   */
   async refuseJobs(): Promise<void> {
     this.#isLeaving = true;
     // `leave` follows, and repeats its command if necessary.

@@ -6,6 +6,8 @@ const DELAY_MIN_MS = 1_000;
 const DELAY_MAX_MS = 60_000;
 /** Number of workers that a job visits without a delay. Free workers get jobs in turn, so it reaches a different one each time. */
 const VISITS = 16;
+/** Number of visits after which the delay doubles if all other workers are busy. They may be able to read the job. */
+const BUSY_VISITS = 4;
 /** Jobs that a worker passes on without a delay. Thousands that no worker can read would otherwise keep the group busy. */
 const PASSED_ON = { perSecond: 100, burst: 200 };
 
@@ -42,10 +44,12 @@ export class UnreadableJobs {
     // Each visit counts as a start of the job's key, and half of these are left for other jobs.
     const isLimited = job.key !== null && table.usage(job.key).starts > this.#keyStarts / 2;
     if (isLimited || others().next().done === true) return delayOf(job, job.starts);
-    const mayPassOn = job.starts % VISITS !== 0 && others().some(({ active, capacity }) => active < capacity);
-    if (mayPassOn && this.#passedOn.take('jobs')) return 0;
-    // If the other workers are only busy, they may be able to read the job, and its delay grows slowly.
-    const rounds = mayPassOn ? job.starts : Math.ceil(job.starts / VISITS);
+    let rounds = Math.ceil(job.starts / BUSY_VISITS);
+    if (others().some(({ active, capacity }) => active < capacity)) {
+      if (job.starts % VISITS === 0) rounds = job.starts / VISITS;
+      else if (this.#passedOn.take('jobs')) return 0;
+      else rounds = job.starts;
+    }
     return Math.max(delayOf(job, rounds), this.#nextReturnInMs());
   }
 

@@ -316,8 +316,8 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     const { closeTimeoutMs, commands, assignments } = this.#options;
     if (commands.spendItems() !== undefined) await commands.admit();
     const lease = this.#lease;
-    // Workers that close together would pass their unstarted jobs to each other, and each assignment counts as an attempt.
-    if (assignments.workers > 1) await lease.refuseJobs();
+    // Idle workers that close together would pass new jobs to each other, and each assignment counts as an attempt.
+    if (assignments.workers > 1 && this.#running.size === 0) await lease.refuseJobs();
     const running = [...this.#running.values()];
     if (running.length > 0) {
       void this.#leave(lease, this.#idsOf(lease));

@@ -118,6 +118,25 @@ describe('with many handles of one queue', () => {
       expect(await (await added).result()).toBeOneOf([1, 2]);
     }));
 
+  it('a busy worker that closes beside another one does not register again', () =>
+    onNode(async ({ queues }, world) => {
+      const tasks = await queues.open(Tasks);
+      const busy = tasks.work(() => world.sleep(4_000).then(() => 1), { leaseMs: 6_000 });
+      const job = await tasks.add(1);
+      tasks.work(() => 2);
+      await world.sleep(100);
+      const changes = tasks.changes();
+      await busy.close();
+      expect(await job.result()).toBe(1);
+      await tasks.add(2);
+      const types: string[] = [];
+      for await (const { type } of changes) {
+        if (type === 'added') break;
+        types.push(type);
+      }
+      expect(types.filter((type) => type.startsWith('worker'))).toEqual(['workerLeft']);
+    }));
+
   it.each([8, 200])('closing one does not pass a job through its %d workers', (workers) =>
     onNode(async ({ queues }, world) => {
       const [own, tasks] = [await queues.open(Tasks), await queues.open(Tasks)];

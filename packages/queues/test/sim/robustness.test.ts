@@ -290,7 +290,7 @@ describe('a job', () => {
       after.work(() => world.sleep(100), { concurrency: 5 });
       await after.addAll(Array.from({ length: 300 }, (_, data) => ({ data })));
       // The worker alone would need 6 s.
-      await world.until(() => after.counts.completed === 300, { withinMs: 10_000 });
+      await world.until(() => after.counts.completed === 300, { withinMs: 15_000 });
     }));
 
   it('that is old is offered again a second after the free workers have refused it', () =>

@@ -8,7 +8,7 @@ export interface CallOutput {
   /** The call has chosen a handler. */
   readonly onHandler?: () => void;
   /** A response arrived. The payload is undefined if only the end of the responses arrived. */
-  readonly onResponse: (payload: Uint8Array | undefined, isLast: boolean) => void;
+  readonly onResponse: (payload: Uint8Array | undefined, isLast: boolean, handler: PeerId) => void;
   /** The call has ended with an error. A promise is an error that the function declares. */
   readonly onError: (error: CallError | Promise<Error>) => void;
 }

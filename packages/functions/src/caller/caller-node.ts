@@ -207,7 +207,7 @@ export class CallerNode {
       for (let next = await responses.take(); next !== undefined; next = await responses.take()) {
         if (options.signal?.aborted) throw this.#unreadError(responses, options.signal);
         call.consumed(next);
-        yield this.#decode(next);
+        yield this.#decode(next, call.handler as PeerId);
         // The variable would keep the message in memory while the stream is idle.
         next = undefined;
       }
@@ -289,7 +289,8 @@ export class CallerNode {
           refusedBy.size === 0 && except === undefined
             ? candidates
             : candidates.filter(({ peer }) => peer !== except && !refusedBy.has(peer));
-        return this.record.areAllFull(left, refusedBy) ? undefined : chooseHandler(left, load, runtime);
+        if (this.record.areAllFull(left, refusedBy)) return undefined;
+        return chooseHandler(this.record.fitting(left, refusedBy), load, runtime);
       },
       linkTo: (peer) => links.to(peer),
       report: (peer, code, reason) => this.record.report(peer, code, reason),
@@ -332,20 +333,22 @@ export class CallerNode {
   };
 
   /** Returns a promise only if the schema of the response validates asynchronously. */
-  readonly #decode = (response: Uint8Array): unknown => {
+  readonly #decode = (response: Uint8Array, handler: PeerId): unknown => {
     try {
       const decoded = this.definition.response.decode(response);
-      return decoded instanceof Promise ? decoded.catch(this.#onInvalidResponse) : decoded;
+      if (!(decoded instanceof Promise)) return decoded;
+      return decoded.catch((thrown) => this.#onInvalidResponse(thrown, handler));
     } catch (thrown) {
-      return this.#onInvalidResponse(thrown);
+      return this.#onInvalidResponse(thrown, handler);
     }
   };
 
-  readonly #onInvalidResponse = (thrown: unknown): never => {
+  #onInvalidResponse(thrown: unknown, handler: PeerId): never {
+    this.record.reportInvalidResponse(handler);
     const cause = toError(thrown);
     const message = `the call of "${this.definition.name}" returned an invalid response: ${cause.message}`;
     throw new CallError('ERR_CALL_INVALID', message, 'ran', { cause });
-  };
+  }
 
   /** Restores a declared error. If this node's definition does not declare it, it becomes the cause of a `CallError`. */
   async #restore({ reason = '', message, data = NOTHING }: CallFailure): Promise<Error> {

@@ -1,6 +1,7 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import type { PeerId, Runtime } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
+import { isUnfit } from './unfit-handlers.ts';
 
 /** Time for which a handler is avoided after it has failed, refused a call, or could not be reached. */
 const AVOID_MS = 5_000;
@@ -9,6 +10,22 @@ const AVOID_BRIEFLY_MS = 50;
 
 /** Number of full handlers that a call asks before it relies on the refusals of other calls. */
 const FULL_ASKED = 3;
+
+/**
+ * A handler is avoided when it first refuses a valid request. Once it has answered again, it may refuse this many in a row. During an upgrade,
+ * it refuses only some requests, and the others would overload the handlers with the new schema.
+ */
+const UNFIT_MAX = 16;
+
+/** The calls for which the definition of a handler did not fit that of this caller. */
+interface Mismatches {
+  /** Number of requests that it has refused since its last response, and that another handler has answered. */
+  refused: number;
+  /** Until this time, it gets calls that another handler has refused as unfit only as a last resort. */
+  unfitUntilMs: number;
+  /** Number of its responses since the last invalid one. */
+  responses: number;
+}
 
 interface HandlerFailure {
   readonly code: number;
@@ -21,6 +38,7 @@ interface HandlerFailure {
 export class HandlerRecord {
   readonly #runtime: Pick<Runtime, 'now'>;
   readonly #failures = new Map<PeerId, HandlerFailure>();
+  readonly #mismatches = new Map<PeerId, Mismatches>();
   #processes = new Map<PeerId, number>();
 
   constructor(runtime: Pick<Runtime, 'now'>) {
@@ -31,11 +49,44 @@ export class HandlerRecord {
   report(peer: PeerId, code: number | undefined, reason = ''): void {
     if (code === undefined) {
       if (this.#failures.size > 0) this.#failures.delete(peer);
+      const mismatches = this.#mismatches.size > 0 ? this.#mismatches.get(peer) : undefined;
+      if (mismatches === undefined) return;
+      mismatches.refused = 0;
+      mismatches.responses++;
       return;
+    }
+    if (isUnfit(code)) {
+      const mismatches = this.#mismatchesOf(peer);
+      mismatches.unfitUntilMs = this.#runtime.now() + AVOID_MS;
+      if (++mismatches.refused < UNFIT_MAX) return;
     }
     const isFirstError = code === FunctionCode.Failed && !this.#failures.has(peer);
     const durationMs = code === FunctionCode.Overloaded || isFirstError ? AVOID_BRIEFLY_MS : AVOID_MS;
     this.#failures.set(peer, { code, reason, avoidedUntilMs: this.#runtime.now() + durationMs });
+  }
+
+  /** Reports that this caller cannot read the last response of a handler. A single one may be due to its request. */
+  reportInvalidResponse(peer: PeerId): void {
+    const mismatches = this.#mismatchesOf(peer);
+    if (mismatches.responses <= 1) this.report(peer, FunctionCode.Interrupted);
+    mismatches.responses = 0;
+  }
+
+  #mismatchesOf(peer: PeerId): Mismatches {
+    const known = this.#mismatches.get(peer) ?? { refused: UNFIT_MAX, unfitUntilMs: 0, responses: 2 };
+    this.#mismatches.set(peer, known);
+    return known;
+  }
+
+  /** For a call that a handler has refused as unfit, leaves out those that have recently refused such a call, unless no other is preferred. */
+  fitting<Handler extends { readonly peer: PeerId }>(
+    handlers: readonly Handler[],
+    refusedBy: ReadonlyMap<PeerId, number>,
+  ): readonly Handler[] {
+    if (refusedBy.size === 0 || !refusedBy.values().some(isUnfit)) return handlers;
+    const nowMs = this.#runtime.now();
+    const fitting = handlers.filter(({ peer }) => (this.#mismatches.get(peer)?.unfitUntilMs ?? 0) <= nowMs);
+    return this.preferred(fitting).length > 0 ? fitting : handlers;
   }
 
   /** Returns the handlers that are not avoided. Without failures, the time of a call does not depend on their number. */
@@ -73,7 +124,8 @@ export class HandlerRecord {
   retain(known: readonly PeerInfo[]): void {
     const before = this.#processes;
     this.#processes = new Map(known.map(({ peer, process }) => [peer, process]));
-    for (const peer of this.#failures.keys())
-      if (!before.has(peer) || before.get(peer) !== this.#processes.get(peer)) this.#failures.delete(peer);
+    for (const byPeer of [this.#failures, this.#mismatches])
+      for (const peer of byPeer.keys())
+        if (!before.has(peer) || before.get(peer) !== this.#processes.get(peer)) byPeer.delete(peer);
   }
 }

@@ -63,9 +63,9 @@ export class HedgedCall {
       onHandler: () => {
         if (this.#timer === undefined) this.#hedgeLater(this.#options.delay.minMs);
       },
-      onResponse: (payload, isLast) => {
+      onResponse: (...response) => {
         answered();
-        this.#end(() => this.#options.output.onResponse(payload, isLast));
+        this.#end(() => this.#options.output.onResponse(...response));
       },
       onError: (error) => {
         if (error instanceof Promise) answered();

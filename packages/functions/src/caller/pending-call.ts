@@ -163,7 +163,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
       for (const [peer, code] of this.#unfit.codes) this.#options.route.report(peer, code);
     this.#hasResponse = true;
     if (isLast) this.#end(false);
-    this.#options.output.onResponse(payload, isLast);
+    this.#options.output.onResponse(payload, isLast, this.handler as PeerId);
   }
 
   onFailure(failure: CallFailure): void {

@@ -1,4 +1,4 @@
-import { freeMemory } from '@mosaik/primitives';
+import { freeMemory, type PeerId } from '@mosaik/primitives';
 import type { CallError } from '../errors.ts';
 import { PART_BYTES_MAX } from '../link/frame.ts';
 import type { CallOutput } from './call-contract.ts';
@@ -10,12 +10,12 @@ export class SingleResponse implements CallOutput {
   call: PendingCall | undefined;
   /** The encoded request. No attempt needs it after the response, so a large one is freed then. */
   request: Uint8Array | undefined;
-  readonly #decode: (response: Uint8Array) => unknown;
+  readonly #decode: (response: Uint8Array, handler: PeerId) => unknown;
   readonly #resolve: (response: unknown) => void;
   readonly #reject: (error: unknown) => void;
 
   constructor(
-    decode: (response: Uint8Array) => unknown,
+    decode: (response: Uint8Array, handler: PeerId) => unknown,
     resolve: (response: unknown) => void,
     reject: (error: unknown) => void,
   ) {
@@ -24,12 +24,12 @@ export class SingleResponse implements CallOutput {
     this.#reject = reject;
   }
 
-  onResponse(response: Uint8Array | undefined, isLast: boolean): void {
+  onResponse(response: Uint8Array | undefined, isLast: boolean, handler: PeerId): void {
     // Only a faulty handler sends further responses.
     if (!isLast) this.call?.cancel();
     if (this.request !== undefined && this.request.length > PART_BYTES_MAX) freeMemory(this.request);
     try {
-      this.#resolve(this.#decode(response as Uint8Array));
+      this.#resolve(this.#decode(response as Uint8Array, handler));
     } catch (thrown) {
       this.#reject(thrown);
     }

@@ -1,4 +1,4 @@
-import { systemRuntime } from '@mosaik/primitives';
+import { type PeerId, systemRuntime } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
 import { createBudgets } from '../../src/budgets.ts';
 import { SingleResponse } from '../../src/caller/single-response.ts';
@@ -53,7 +53,7 @@ describe('the memory of a large message of a function', () => {
     const parts = framesOf(call).map((frame, index) => (index === 0 ? decodeCall(frame).part : frame.body));
     expect(Buffer.concat(parts).equals(request)).toBe(true);
     expect(request.length).toBe(BYTES);
-    output.onResponse(NOTHING, true);
+    output.onResponse(NOTHING, true, 'handler' as PeerId);
     expect(request.length).toBe(0);
   });
 

@@ -1,6 +1,7 @@
 import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
+import { z } from 'zod';
 import { fn } from '../../src/index.ts';
 import { inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 
@@ -87,3 +88,51 @@ it('a handler receives no calls for 5 s after an error within its stream of resp
     }
     expect(failures).toBe(1);
   }));
+
+it.each([undefined, 1_000])(
+  'a handler whose responses the caller cannot read is avoided (hedgeAfterMs: %s)',
+  (hedgeAfterMs) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { caller, steady, odd } = await startNodes(world, 'caller', 'steady', 'odd');
+      const Count = fn('count', { request: z.null(), response: z.number(), idempotent: true });
+      steady.functions.handler(Count, () => world.sleep(50).then(() => 1));
+      odd.functions.handler(fn<null, string>('count', { idempotent: true }), () => 'one');
+      await world.sleep(2_000);
+      const count = caller.functions.caller(Count, { hedgeAfterMs });
+      const calls = Array.from({ length: 200 }, (_, index) =>
+        world.sleep(10 * index).then(() => count(null)),
+      );
+      expect((await Promise.allSettled(calls)).filter(({ status }) => status === 'rejected')).toHaveLength(2);
+    }),
+);
+
+it.each([
+  { newEvery: 4, oldCallsAtUpgraded: 120, refusals: 130 },
+  { newEvery: 1, oldCallsAtUpgraded: 0, refusals: 70 },
+])(
+  'during an upgrade, calls with new requests do not drive the others to the upgraded handler (%o)',
+  (limits) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { caller, upgraded, ...others } = await startNodes(world, 'caller', 'upgraded', 'a', 'b', 'c');
+      const Any = fn<string, null>('work');
+      let [refusals, oldCallsAtUpgraded] = [0, 0];
+      const Old = fn('work', {
+        request: z.string().refine((format) => format === 'old' || ++refusals < 0),
+        response: z.null(),
+      });
+      const work = () => world.sleep(200).then(() => null);
+      for (const { functions } of Object.values(others)) functions.handler(Old, work);
+      upgraded.functions.handler(Any, (format) => {
+        if (format === 'old') oldCallsAtUpgraded++;
+        return work();
+      });
+      await world.sleep(2_000);
+      const call = caller.functions.caller(Any);
+      const formats = Array.from({ length: 400 }, (_, index) =>
+        index % limits.newEvery === 0 ? 'new' : 'old',
+      );
+      await Promise.all(formats.map((format, index) => world.sleep(10 * index).then(() => call(format))));
+      expect(oldCallsAtUpgraded).toBeLessThanOrEqual(limits.oldCallsAtUpgraded);
+      expect(refusals).toBeLessThanOrEqual(limits.refusals);
+    }),
+);

@@ -1,9 +1,8 @@
 import type { PeerId } from '@mosaik/primitives';
 import { memory } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
-import { MachineApplier } from '@mosaik/state-machine/applier';
 import { createDisk, type Disk, type Host, type World } from '@mosaik/testing';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ConsensusOptions, GroupsTestOptions } from '../../src/options.ts';
 import { inWorld } from '../support/world.ts';
 import { adding, type List, type Program, type Running, startProgram } from './upgrade/versions.ts';
@@ -310,18 +309,6 @@ describe('a faulty upgrade', () => {
       expect(sites.groups.map((group) => group.why().code)).toEqual(['migration', 'ok', 'ok']);
       await sites.restart(0, 2);
       await Promise.all(sites.groups.map((group) => group.when().upgraded()));
-    }));
-
-  it('is tried less and less often while commands continue', () =>
-    inWorld({ seed: 6 }, async (world) => {
-      const sites = await Sites.formed(world, V1_EVERYWHERE);
-      await sites.group(0).execute(1);
-      await sites.restart(0, '2 with an error');
-      await world.sleep(30_000);
-      using trials = vi.spyOn(MachineApplier.prototype, 'restore');
-      for (let add = 0; add < 200; add++)
-        await Promise.all([sites.group(0).execute({ add }), world.sleep(100)]);
-      expect(trials.mock.calls.length).toBeOneOf([4, 5]);
     }));
 
   it('leaves the group with the earlier version when migrate throws', () =>

@@ -17,9 +17,6 @@ const log = createLog('groups:upgrades');
 
 /** While a migration fails, each trial waits this many times as long as the previous one took. */
 const RETRY_FACTOR = 10;
-/** It also waits for this share of the time since the first trial, up to a limit in ms. */
-const RETRY_SHARE = 1 / 4;
-const RETRY_MS_MAX = 5_000;
 
 interface UpgradesOptions {
   readonly runtime: Runtime;
@@ -56,8 +53,8 @@ export class Upgrades {
   /** Whether a tool was connected while commands waited. Its commands stay when it leaves. */
   #holdsForTool = false;
   #isReviewDue = false;
-  /** When the first trial of the migration on a copy of the state has ended. */
-  #triedAtMs: number | undefined;
+  /** Whether the migration was tried on a copy of the state. */
+  #hasTried = false;
   #failure: MigrationError | undefined;
   /** When the migration can be tried again: the state must have changed, and some time must have passed. */
   #retry: { readonly afterIndex: number; readonly atMs: number } = { afterIndex: 0, atMs: 0 };
@@ -141,10 +138,6 @@ export class Upgrades {
     return this.#options.applier.version !== this.#newest && (this.#isTrying || this.#needsRetry);
   }
 
-  get #hasTried(): boolean {
-    return this.#triedAtMs !== undefined;
-  }
-
   get #needsTrial(): boolean {
     const { runtime, isCaughtUp } = this.#options;
     return this.#hasTried ? this.#needsRetry && runtime.now() >= this.#retry.atMs : isCaughtUp();
@@ -215,10 +208,9 @@ export class Upgrades {
       log.error('%s; the group continues with version %d', this.#failure.message, applier.version);
     } finally {
       const now = runtime.now();
-      this.#triedAtMs ??= now;
-      const backoffMs = Math.min(RETRY_MS_MAX, RETRY_SHARE * (now - this.#triedAtMs));
-      this.#retry = { afterIndex, atMs: now + Math.max(backoffMs, RETRY_FACTOR * (now - startedAtMs)) };
+      this.#retry = { afterIndex, atMs: now + RETRY_FACTOR * (now - startedAtMs) };
       this.#isTrying = false;
+      this.#hasTried = true;
     }
   }
 

@@ -294,6 +294,7 @@ export class CallerNode {
       },
       linkTo: (peer) => links.to(peer),
       report: (peer, code, reason) => this.record.report(peer, code, reason),
+      reportFit: (peer, refusals) => this.record.reportFit(peer, refusals),
       refusalOf: tickets.isNeeded ? (handler) => this.#knownTickets?.refusalOf(handler) : undefined,
       hasUnchecked: () => this.#knownTickets?.arePending === true,
       subscribe: (listener) => changes.subscribe(listener),

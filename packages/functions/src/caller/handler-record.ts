@@ -16,6 +16,8 @@ const FULL_ASKED = 3;
  * it refuses only some requests, and the others would overload the handlers with the new schema.
  */
 const UNFIT_MAX = 16;
+/** Number of invalid responses in a row after which a handler is avoided. Fewer ones may be due to their requests. */
+const INVALID_MAX = 8;
 
 /** The calls for which the definition of a handler did not fit that of this caller. */
 interface Mismatches {
@@ -25,6 +27,8 @@ interface Mismatches {
   unfitUntilMs: number;
   /** Number of its responses since the last invalid one. */
   responses: number;
+  /** Number of its invalid responses in a row, up to that one. */
+  invalid: number;
 }
 
 interface HandlerFailure {
@@ -65,15 +69,28 @@ export class HandlerRecord {
     this.#failures.set(peer, { code, reason, avoidedUntilMs: this.#runtime.now() + durationMs });
   }
 
-  /** Reports that this caller cannot read the last response of a handler. A single one may be due to its request. */
+  /** Reports that this caller cannot read the last response of a handler. */
   reportInvalidResponse(peer: PeerId): void {
     const mismatches = this.#mismatchesOf(peer);
-    if (mismatches.responses <= 1) this.report(peer, FunctionCode.Interrupted);
+    mismatches.invalid = mismatches.responses <= 1 ? mismatches.invalid + 1 : 1;
     mismatches.responses = 0;
+    if (mismatches.invalid >= INVALID_MAX) this.report(peer, FunctionCode.Interrupted);
+  }
+
+  /** Reports that a handler has answered a call that others have refused as unfit. Only a response shows that the request is valid. */
+  reportFit(peer: PeerId, refusals: ReadonlyMap<PeerId, number>): void {
+    for (const [other, code] of refusals) this.report(other, code);
+    const mismatches = this.#mismatches.get(peer);
+    if (mismatches !== undefined) mismatches.unfitUntilMs = 0;
   }
 
   #mismatchesOf(peer: PeerId): Mismatches {
-    const known = this.#mismatches.get(peer) ?? { refused: UNFIT_MAX, unfitUntilMs: 0, responses: 2 };
+    const known = this.#mismatches.get(peer) ?? {
+      refused: UNFIT_MAX,
+      unfitUntilMs: 0,
+      responses: 0,
+      invalid: 0,
+    };
     this.#mismatches.set(peer, known);
     return known;
   }

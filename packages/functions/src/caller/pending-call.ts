@@ -158,9 +158,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
   onResponse(payload: Uint8Array | undefined, isLast: boolean): void {
     if (this.#isOver) return;
     if (!this.#hasResponse) this.#report(undefined);
-    // Only a response shows that the request is valid. An invalid one must not make all handlers avoided.
     if (this.#unfit !== undefined && !this.#hasResponse)
-      for (const [peer, code] of this.#unfit.codes) this.#options.route.report(peer, code);
+      this.#options.route.reportFit(this.handler as PeerId, this.#unfit.codes);
     this.#hasResponse = true;
     if (isLast) this.#end(false);
     this.#options.output.onResponse(payload, isLast, this.handler as PeerId);

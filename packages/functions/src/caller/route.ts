@@ -34,6 +34,7 @@ export interface CallRoute {
   readonly linkTo: (peer: PeerId) => Multiplexer;
   /** Reports how an attempt has ended, see `HandlerRecord`. */
   readonly report: (peer: PeerId, code: number | undefined, reason?: string) => void;
+  readonly reportFit: (peer: PeerId, refusals: ReadonlyMap<PeerId, number>) => void;
   /** Returns why the tickets of a handler are not valid now. Undefined if handlers need none. */
   readonly refusalOf: ((handler: PeerInfo) => string | undefined) | undefined;
   /** Calls `listener` when the known handlers may have changed. */

@@ -102,7 +102,7 @@ it.each([undefined, 1_000])(
       const calls = Array.from({ length: 200 }, (_, index) =>
         world.sleep(10 * index).then(() => count(null)),
       );
-      expect((await Promise.allSettled(calls)).filter(({ status }) => status === 'rejected')).toHaveLength(2);
+      expect((await Promise.allSettled(calls)).filter(({ status }) => status === 'rejected')).toHaveLength(8);
     }),
 );
 

@@ -26,7 +26,7 @@ import type { FunctionMetrics } from '../metrics.ts';
 import { copyOfOptions, requireIterable } from './arguments.ts';
 import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
-import { chooseHandler } from './choice.ts';
+import { chooseHandler, type HandlerLoad } from './choice.ts';
 import { HandlerRecord } from './handler-record.ts';
 import { HedgeDelay } from './hedge-delay.ts';
 import { HedgedCall } from './hedged-call.ts';
@@ -266,7 +266,11 @@ export class CallerNode {
     const { lines, isClosed } = this.#options;
     const { runtime } = scope;
     const lineKey = (settings.requireIf ?? settings.ticketRules) === undefined ? definition.id : this;
-    const load = { inFlight, preferred: (handlers: readonly PeerInfo[]) => this.record.preferred(handlers) };
+    const load: HandlerLoad = {
+      inFlight,
+      preferred: (handlers) => this.record.preferred(handlers),
+      lastResponder: () => this.record.lastResponder,
+    };
     return {
       runtime,
       name: definition.name,

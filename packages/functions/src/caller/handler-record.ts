@@ -40,6 +40,8 @@ interface HandlerFailure {
 
 /** Remembers which handlers have failed or refused their last call, so that others are preferred for a while. */
 export class HandlerRecord {
+  /** The handler that has sent the last response. Errors do not count, because a handler that fails at once always has few calls. */
+  lastResponder: PeerId | undefined;
   readonly #runtime: Pick<Runtime, 'now'>;
   readonly #failures = new Map<PeerId, HandlerFailure>();
   readonly #mismatches = new Map<PeerId, Mismatches>();
@@ -52,6 +54,7 @@ export class HandlerRecord {
   /** Reports how a call has ended. @param code a `FunctionCode`, or undefined if there was a response. */
   report(peer: PeerId, code: number | undefined, reason = ''): void {
     if (code === undefined) {
+      this.lastResponder = peer;
       if (this.#failures.size > 0) this.#failures.delete(peer);
       const mismatches = this.#mismatches.size > 0 ? this.#mismatches.get(peer) : undefined;
       if (mismatches === undefined) return;
@@ -74,6 +77,7 @@ export class HandlerRecord {
     const mismatches = this.#mismatchesOf(peer);
     mismatches.invalid = mismatches.responses <= 1 ? mismatches.invalid + 1 : 1;
     mismatches.responses = 0;
+    this.lastResponder = undefined;
     if (mismatches.invalid >= INVALID_MAX) this.report(peer, FunctionCode.Interrupted);
   }
 

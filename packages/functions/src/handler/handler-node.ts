@@ -73,7 +73,8 @@ export class HandlerNode extends Closable implements Handler {
       handler: this,
       log: options.log,
       hasOtherHandlers: options.hasOtherHandlers,
-      refuse: (call) => this.#drop(call, FunctionCode.Returned, 'the queue of the handler is slow'),
+      spareCalls: options.settings.spareCalls,
+      refuse: (call, code) => this.#drop(call, code, 'the queue of the handler is slow'),
     });
   }
 
@@ -224,7 +225,8 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   #enqueue(call: HandledCall): void {
-    const dropped = call.received.attempt === Attempt.Move ? call : this.#queue.add(call);
+    const mayWait = call.received.attempt !== Attempt.Move && !this.#relief.isSurplus(call);
+    const dropped = mayWait ? this.#queue.add(call) : call;
     if (dropped !== undefined) this.#drop(dropped, FunctionCode.Overloaded, QUEUE_FULL);
     this.#relief.onArrived(call);
   }

@@ -268,7 +268,7 @@ export class CallerNode {
     const lineKey = (settings.requireIf ?? settings.ticketRules) === undefined ? definition.id : this;
     const load: HandlerLoad = {
       inFlight,
-      preferred: (handlers) => this.record.preferred(handlers),
+      preferred: (handlers) => this.record.preferred(links.reachable(handlers)),
       lastResponder: () => this.record.lastResponder,
     };
     return {

@@ -1,5 +1,4 @@
-import type { PeerId, Scope, WaitOptions } from '@mosaik/primitives';
-import { toError } from '@mosaik/primitives';
+import { type PeerId, type Scope, setNewest, toError, type WaitOptions } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
 import { encodeFrame, Kind } from '../link/frame.ts';
@@ -7,6 +6,9 @@ import { Multiplexer } from '../link/multiplexer.ts';
 
 /** Interval at which links without calls since the last check are closed. They would otherwise keep their connections open. */
 const IDLE_MS = 60_000;
+/** A link that fails to open sooner costs a call little time, so its peer does not count as unreachable. In ms. */
+const SLOW_FAILURE_MS = 1_000;
+const UNREACHABLE_MAX = 1_024;
 
 interface CallLinksOptions {
   readonly scope: Scope;
@@ -29,6 +31,7 @@ interface CallLink {
 export class CallLinks {
   readonly #options: CallLinksOptions;
   readonly #links = new Map<PeerId, CallLink>();
+  readonly #unreachable = new Map<PeerId, true>();
 
   constructor(options: CallLinksOptions) {
     this.#options = options;
@@ -51,6 +54,19 @@ export class CallLinks {
     return link.multiplexer;
   }
 
+  /**
+   * Leaves out the peers whose last link has failed to open after a long wait, unless no other is left. Opens those links again in the background.
+   * Otherwise a call would have to find out whether such a peer is reachable again.
+   */
+  reachable<Handler extends { readonly peer: PeerId }>(handlers: readonly Handler[]): readonly Handler[] {
+    if (this.#unreachable.size === 0) return handlers;
+    const reachable = handlers.filter(({ peer }) => {
+      if (this.#unreachable.has(peer) && !this.#links.has(peer)) this.#open(peer);
+      return !this.#unreachable.has(peer);
+    });
+    return reachable.length > 0 ? reachable : handlers;
+  }
+
   #open(peer: PeerId): CallLink {
     const multiplexer = new Multiplexer(this.#options.scope.runtime, this.#options.budgets, () => undefined);
     const link: CallLink = { multiplexer, closing: new AbortController(), entry: undefined, isUsed: true };
@@ -67,9 +83,23 @@ export class CallLinks {
 
   async #run(peer: PeerId, multiplexer: Multiplexer, signal: AbortSignal): Promise<string> {
     try {
-      return await multiplexer.run(await this.#options.open(peer, { signal }), { signal });
+      return await multiplexer.run(await this.#openLink(peer, signal), { signal });
     } catch (thrown) {
       return toError(thrown).message;
+    }
+  }
+
+  async #openLink(peer: PeerId, signal: AbortSignal): Promise<Link<Uint8Array>> {
+    const { scope, open } = this.#options;
+    const startedAtMs = scope.runtime.now();
+    try {
+      const link = await open(peer, { signal });
+      this.#unreachable.delete(peer);
+      return link;
+    } catch (thrown) {
+      if (scope.runtime.now() - startedAtMs < SLOW_FAILURE_MS) this.#unreachable.delete(peer);
+      else setNewest(this.#unreachable, peer, true, UNREACHABLE_MAX);
+      throw thrown;
     }
   }
 

@@ -32,7 +32,7 @@ async function start(world: World) {
     const names = await Promise.all(Array.from({ length: 10 }, () => name('')));
     return [...new Set(names)].sort();
   };
-  return { disturbed, failOnce, usedHandlers };
+  return { caller, disturbed, failOnce, usedHandlers };
 }
 
 it('a handler keeps receiving calls after single errors', () =>
@@ -136,3 +136,22 @@ it.each([
       expect(refusals).toBeLessThanOrEqual(limits.refusals);
     }),
 );
+
+it('a handler that only this caller cannot reach delays calls only once, and receives calls again afterwards', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, disturbed, usedHandlers } = await start(world);
+    const cut = world.faults.partition([caller.host], [disturbed.host]);
+    await world.sleep(60_000);
+    let slowRounds = 0;
+    for (let round = 0; round < 10; round++) {
+      await world.sleep(20_000);
+      const sinceMs = world.now;
+      expect(await usedHandlers()).toEqual(['steady']);
+      if (world.now - sinceMs > 100) slowRounds++;
+    }
+    expect(slowRounds).toBe(1);
+    cut.heal();
+    await world.sleep(15_000);
+    await usedHandlers();
+    expect(await usedHandlers()).toEqual(['disturbed', 'steady']);
+  }));

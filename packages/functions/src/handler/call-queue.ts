@@ -35,11 +35,6 @@ export class CallQueue {
     return [...this.#callers.values()].some(({ size }) => size > own);
   }
 
-  /** Whether a caller has its share of a number of places, and all of them are taken. Each caller gets at least one. */
-  hasShareOf(places: number, caller: PeerId): boolean {
-    return this.#size >= places && (this.#callers.get(caller)?.size ?? 0) >= places / this.#callers.size;
-  }
-
   /** Adds a call. Returns the call that has lost its place if the queue was full, which can be the same one. */
   add(call: HandledCall): HandledCall | undefined {
     const own = this.#callers.get(call.received.peer) ?? new Set();

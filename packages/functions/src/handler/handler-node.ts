@@ -73,8 +73,7 @@ export class HandlerNode extends Closable implements Handler {
       handler: this,
       log: options.log,
       hasOtherHandlers: options.hasOtherHandlers,
-      spareCalls: options.settings.spareCalls,
-      refuse: (call, code) => this.#drop(call, code, 'the queue of the handler is slow'),
+      refuse: (call) => this.#drop(call, FunctionCode.Returned, 'the queue of the handler is slow'),
     });
   }
 
@@ -225,8 +224,7 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   #enqueue(call: HandledCall): void {
-    const mayWait = call.received.attempt !== Attempt.Move && !this.#relief.isSurplus(call);
-    const dropped = mayWait ? this.#queue.add(call) : call;
+    const dropped = call.received.attempt === Attempt.Move ? call : this.#queue.add(call);
     if (dropped !== undefined) this.#drop(dropped, FunctionCode.Overloaded, QUEUE_FULL);
     this.#relief.onArrived(call);
   }

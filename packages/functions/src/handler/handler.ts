@@ -46,7 +46,7 @@ export interface HandlerOptions {
   readonly maxConcurrentPerCaller?: number | undefined;
   /**
    * Maximum number of calls that wait until another one has ended. The calling nodes take turns. Further calls go to other handlers, or wait at
-   * their callers. Default 1,000, but if other handlers exist, only `maxConcurrent` plus those that start in about a second.
+   * their callers. Default 1,000.
    */
   readonly maxQueued?: number | undefined;
   /** Time in ms that running calls have to end when the handler is closed. They are then cancelled. Default 5,000. */

@@ -1,5 +1,4 @@
 import type { Log, Scope } from '@mosaik/primitives';
-import { FunctionCode } from '../codes.ts';
 import { Attempt } from '../link/frame.ts';
 import type { CallQueue } from './call-queue.ts';
 import type { HandledCall } from './handled-call.ts';
@@ -8,9 +7,7 @@ import type { Handler } from './handler.ts';
 /** Interval at which a queue is examined, and the shorter one after it has returned calls. In ms. */
 const INTERVAL_MS = 5_000;
 const RETURNING_INTERVAL_MS = 1_000;
-/** Time for which calls may wait in a queue if other handlers exist, in ms. The rest waits at the callers, from where it can go to any handler. */
-const WAIT_MS = 1_000;
-/** Calls with less time do not move, because that can cost them their place. In ms. */
+/** Calls with less time stay, because a move can cost them their place. In ms. */
 const REMAINING_MS_MIN = 60_000;
 /** Calls with larger requests stay, because their callers would have to send them again. */
 const REQUEST_BYTES_MAX = 64 * 1024;
@@ -23,17 +20,15 @@ interface QueueReliefOptions {
   readonly scope: Scope;
   readonly queue: CallQueue;
   readonly hasOtherHandlers: () => boolean;
-  /** Number of calls that may wait in addition to those that start in about a second. Infinite if the program has set the size of the queue. */
-  readonly spareCalls: number;
   readonly handler: Pick<Handler, 'name' | 'stats'>;
   readonly log: Log;
   /** Refuses a call that has left the queue. */
-  readonly refuse: (call: HandledCall, code: number) => void;
+  readonly refuse: (call: HandledCall) => void;
 }
 
 /**
  * Returns the newest calls of a slow queue to their callers, because another handler may have room for them. It begins with one call,
- * and doubles that number while other handlers accept most of them. Calls with little time left are refused instead, if they would wait for long.
+ * and doubles that number while other handlers accept most of them.
  */
 export class QueueRelief {
   readonly #options: QueueReliefOptions;
@@ -45,8 +40,6 @@ export class QueueRelief {
   #cameBack = 0;
   #started = 0;
   #returned = 0;
-  /** Number of queued calls that have started in about the last `WAIT_MS`, as it was at `atMs`. It decays exponentially. */
-  #recent = { starts: 0, atMs: 0 };
 
   constructor(options: QueueReliefOptions) {
     this.#options = options;
@@ -63,18 +56,6 @@ export class QueueRelief {
   /** Reports that a call has left the queue to run. */
   onStarted(): void {
     this.#started++;
-    this.#recent = { starts: this.#recentStarts + 1, atMs: this.#options.scope.runtime.now() };
-  }
-
-  get #recentStarts(): number {
-    return this.#recent.starts * Math.exp((this.#recent.atMs - this.#options.scope.runtime.now()) / WAIT_MS);
-  }
-
-  /** Whether a call should wait at its caller, because it would wait here for long. Calls with much time left could poll there for too long, and move instead. */
-  isSurplus(call: HandledCall): boolean {
-    const { queue, spareCalls, hasOtherHandlers } = this.#options;
-    if (queue.size < spareCalls || call.remainingMs >= REMAINING_MS_MIN || !isSmall(call)) return false;
-    return queue.hasShareOf(spareCalls + this.#recentStarts, call.received.peer) && hasOtherHandlers();
   }
 
   #beginInterval(returned: number): void {
@@ -86,17 +67,13 @@ export class QueueRelief {
 
   /** Returns the number of calls that have left the queue. */
   #relieve(): number {
-    const { queue, spareCalls, hasOtherHandlers, refuse } = this.#options;
+    const { queue, hasOtherHandlers, refuse } = this.#options;
     if (queue.size > 0) this.#reportStall();
-    // Another handler may have started, or this one may have become slower.
-    if (queue.size > spareCalls)
-      for (const call of queue.inOrder.toReversed())
-        if (this.isSurplus(call) && queue.delete(call)) refuse(call, FunctionCode.Overloaded);
     // The other calls will probably start in the next interval.
     const late = queue.size - this.#started;
     if (late <= 0 || 4 * this.#cameBack > this.#returned || !hasOtherHandlers()) return 0;
     const calls = queue.inOrder.filter(mayMove).slice(-Math.min(late, 2 * this.#returned || 1));
-    for (const call of calls) if (queue.delete(call)) refuse(call, FunctionCode.Returned);
+    for (const call of calls) if (queue.delete(call)) refuse(call);
     return calls.length;
   }
 
@@ -116,10 +93,6 @@ export class QueueRelief {
   }
 }
 
-function mayMove(call: HandledCall): boolean {
-  return call.remainingMs >= REMAINING_MS_MIN && isSmall(call);
-}
-
-function isSmall({ received }: HandledCall): boolean {
-  return (received.request?.length ?? 0) <= REQUEST_BYTES_MAX;
+function mayMove({ received, remainingMs }: HandledCall): boolean {
+  return remainingMs >= REMAINING_MS_MIN && (received.request?.length ?? 0) <= REQUEST_BYTES_MAX;
 }

@@ -9,8 +9,6 @@ export interface HandlerSettings {
   readonly maxConcurrent: number;
   readonly maxConcurrentPerCaller: number;
   readonly maxQueued: number;
-  /** See `QueueRelief`. */
-  readonly spareCalls: number;
   readonly closeTimeoutMs: number;
   readonly onError: ((error: Error, call: FailedCall) => void) | undefined;
 }
@@ -32,8 +30,5 @@ export function handlerSettings(options: HandlerOptions): HandlerSettings {
     onError: options.onError,
   };
   requireKnownOptions(options, settings);
-  return {
-    ...settings,
-    spareCalls: options.maxQueued === undefined ? maxConcurrent : Number.POSITIVE_INFINITY,
-  };
+  return settings;
 }

@@ -49,7 +49,8 @@ export const requestLoads: Readonly<Record<string, Load>> = {
   'local-consumers-4000': {
     async prepare(node) {
       const consumers = range(4_000).map(() => node.streams.consumer(Numbers));
-      const producer = node.streams.producer(Numbers);
+      // One node may use half of the limit.
+      const producer = node.streams.producer(Numbers, { maxConsumers: 2 * consumers.length });
       await producer.when().subscribed().minimumOf(consumers.length);
       const received = consumers.map((consumer) => consumer.receive());
       return () => Promise.all([producer.send(1), ...received]);

@@ -94,6 +94,7 @@ export class FunctionsNode extends Closable implements Functions {
       scope: this.#scope,
       budgets: this.#budgets,
       open: (peer: PeerId, wait: WaitOptions) => this.#open(peer, wait),
+      isKnown: (peer: PeerId) => this.#lookUp(peer) !== undefined,
       signedMe: () => discovery.signedMe,
     };
     this.#singleLinks = new CallLinks(links);

@@ -1,4 +1,4 @@
-import { type PeerId, type Scope, setNewest, toError, type WaitOptions } from '@mosaik/primitives';
+import { type PeerId, type Scope, toError, type WaitOptions } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
 import { encodeFrame, Kind } from '../link/frame.ts';
@@ -8,12 +8,13 @@ import { Multiplexer } from '../link/multiplexer.ts';
 const IDLE_MS = 60_000;
 /** A link that fails to open sooner costs a call little time, so its peer does not count as unreachable. In ms. */
 const SLOW_FAILURE_MS = 1_000;
-const UNREACHABLE_MAX = 1_024;
 
 interface CallLinksOptions {
   readonly scope: Scope;
   readonly budgets: CallBudgets;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
+  /** Whether a peer is in the catalog. */
+  readonly isKnown: (peer: PeerId) => boolean;
   /** The signed catalog entry of this node. */
   readonly signedMe: () => Uint8Array;
 }
@@ -31,11 +32,14 @@ interface CallLink {
 export class CallLinks {
   readonly #options: CallLinksOptions;
   readonly #links = new Map<PeerId, CallLink>();
-  readonly #unreachable = new Map<PeerId, true>();
+  readonly #unreachable = new Set<PeerId>();
 
   constructor(options: CallLinksOptions) {
     this.#options = options;
-    options.scope.every(IDLE_MS, () => this.#closeIdle());
+    options.scope.every(IDLE_MS, () => {
+      this.#closeIdle();
+      this.#retryUnreachable();
+    });
   }
 
   /** Number of calls that a peer has not answered yet. */
@@ -98,8 +102,16 @@ export class CallLinks {
       return link;
     } catch (thrown) {
       if (scope.runtime.now() - startedAtMs < SLOW_FAILURE_MS) this.#unreachable.delete(peer);
-      else setNewest(this.#unreachable, peer, true, UNREACHABLE_MAX);
+      else this.#unreachable.add(peer);
       throw thrown;
+    }
+  }
+
+  /** A peer may become reachable while no call is made. It would otherwise get no part of the next burst. */
+  #retryUnreachable(): void {
+    for (const peer of this.#unreachable) {
+      if (!this.#options.isKnown(peer)) this.#unreachable.delete(peer);
+      else if (!this.#links.has(peer)) this.#open(peer);
     }
   }
 

@@ -151,7 +151,6 @@ it('a handler that only this caller cannot reach delays calls only once, and rec
     }
     expect(slowRounds).toBe(1);
     cut.heal();
-    await world.sleep(15_000);
-    await usedHandlers();
+    await world.sleep(75_000);
     expect(await usedHandlers()).toEqual(['disturbed', 'steady']);
   }));

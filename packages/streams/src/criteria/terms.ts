@@ -1,8 +1,8 @@
 import { isOperators } from './criteria.ts';
 
 /*
- * Criteria are evaluated as a tree of small objects. A tree of closures takes five times the memory, and a producer with hundreds of
- * criteria then spends much of its time on cache misses.
+ * Criteria are evaluated as a tree of small objects. Closures would need more objects for each condition, and a producer with hundreds
+ * of criteria reads other ones for each datum.
  */
 
 /** A condition for a datum. */

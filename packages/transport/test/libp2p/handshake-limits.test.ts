@@ -46,19 +46,15 @@ class Listener {
 const from = (host: number, port: number): string => `/ip4/10.0.0.${host}/tcp/${port}`;
 
 it.each([
-  { event: 'close', bytesRead: 0, isDenied: true },
-  { event: 'data', bytesRead: 1, isDenied: false },
-])(
-  'the first event of a silent socket ends its wait at once ($event)',
-  async ({ event, bytesRead, isDenied }) => {
-    const connection = new FakeConnection(from(1, 1));
-    const { gater } = new HandshakeLimiter(MAX);
-    const denied = gater.denyInboundConnection?.(connection as never as MultiaddrConnection);
-    connection.socket.bytesRead = bytesRead;
-    connection.socket.emit(event);
-    expect(await denied).toBe(isDenied);
-  },
-);
+  { event: 'close', isDenied: true },
+  { event: 'data', isDenied: false },
+])('the first event of a silent socket ends its wait at once ($event)', async ({ event, isDenied }) => {
+  const connection = new FakeConnection(from(1, 1));
+  const { gater } = new HandshakeLimiter(MAX);
+  const denied = gater.denyInboundConnection?.(connection as never as MultiaddrConnection);
+  connection.socket.emit(event);
+  expect(await denied).toBe(isDenied);
+});
 
 describe('a host with too many connections in their handshake', () => {
   it('loses the oldest silent one for each new one', () => {

@@ -88,10 +88,11 @@ export class HandshakeLimiter {
  */
 async function hasFirstByte(connection: MultiaddrConnection): Promise<boolean> {
   const { socket } = connection as { socket?: Socket };
-  if (socket === undefined) return true;
-  if (socket.bytesRead === 0 && !socket.destroyed)
-    await new Promise((resolve) => socket.once('data', resolve).once('close', resolve));
-  return socket.bytesRead > 0;
+  if (socket === undefined || socket.bytesRead > 0) return true;
+  if (socket.destroyed) return false;
+  return await new Promise((resolve) => {
+    socket.once('data', () => resolve(true)).once('close', () => resolve(false));
+  });
 }
 
 function isSilent(connection: MultiaddrConnection): boolean {

@@ -26,8 +26,8 @@ interface UpdatesOptions {
   readonly runtime: Runtime;
   /** Called with each newer entry of a peer. `hasChanged` is false if only its version is new. */
   readonly onEntry: (entry: PeerEntry, hasChanged: boolean) => void;
-  /** Called when a peer is no longer in the catalog. */
-  readonly onGone: (peer: PeerId, last: PeerEntry, reason: DepartureReason) => void;
+  /** Called with the last entry of a peer that is no longer in the catalog. */
+  readonly onGone: (last: PeerEntry, reason: DepartureReason) => void;
 }
 
 /** Applies changes to the catalog, and reports each of them once: as an event, to the transport, and to the other parts of discovery. */
@@ -110,7 +110,7 @@ export class CatalogUpdates {
     const record = remove();
     if (record === undefined) return;
     transport.setAddresses(peer, []);
-    onGone(peer, record.entry, reason);
+    onGone(record.entry, reason);
     events.emit({ type: 'departed', peer: peerInfo(record.entry, record.rttMs), reason });
   }
 }

@@ -244,8 +244,8 @@ export class DiscoveryWiring {
         this.overlay.found(entry.peer, hasChanged);
         this.overlay.wake();
       },
-      onGone: (peer, last, reason) => {
-        this.detector.onGone(peer);
+      onGone: (last, reason) => {
+        this.detector.onGone(last.peer);
         if (reason === 'dead') this.#onDead(last);
         this.overlay.wake();
       },

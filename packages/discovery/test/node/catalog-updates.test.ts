@@ -26,7 +26,7 @@ function setUp() {
     events: createEventStream<DiscoveryEvent>(),
     transport: { connections, rtt: () => shownRttMs, setAddresses: () => {} },
     onEntry: () => {},
-    onGone: (peer, _, reason) => void gone.push([peer, reason]),
+    onGone: ({ peer }, reason) => void gone.push([peer, reason]),
   });
   /** Simulates a connection to a peer with this round trip. */
   const measured = (peer: PeerId, rttMs: number): void => {

@@ -8,7 +8,7 @@ packages:
 catalog:
   "@biomejs/biome": 2.6.13
   "@fontsource-variable/inter": 6.0.3
-  "@hono/node-server": 2.2.0
+  "@hono/node-server": 2.2.1
   "@libp2p/crypto": 5.2.2
   "@libp2p/interface": 3.5.0
   "@libp2p/noise": 17.0.17

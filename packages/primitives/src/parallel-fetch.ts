@@ -9,6 +9,11 @@ const WINDOW_MAX = 12;
 const OVERTAKEN_MAX = 2;
 /** Minimum time after which a piece is requested again, in ms. It is longer if answers take longer. */
 const RETRY_MIN_MS = 2_000;
+/**
+ * A peer without pending requests repeats that of another peer earlier: after this multiple of its own slowest answer, and at least
+ * {@link CHECK_MS}. Otherwise the fetch would wait for the pieces of its slowest peer.
+ */
+const IDLE_RETRY_FACTOR = 4;
 /** Time without any answer after which a fetch ends, in ms. */
 const STALLED_MS = 50_000;
 /** The same time while large messages arrive, in ms. They may belong to other work, so it is limited, too. */
@@ -77,6 +82,8 @@ interface PieceRequest {
   readonly sentAtMs: number;
   /** Number of requests to the peer that were pending when this one was sent, including itself. */
   readonly place: number;
+  /** Whether another request for the piece was pending when this one was sent. */
+  readonly isRepeated: boolean;
   /** Number of later requests to the same peer that were answered. */
   overtaken: number;
 }
@@ -89,6 +96,8 @@ interface PieceHolder<Held> {
   window: number;
   /** Shortest time until an answer, in ms. */
   fastestMs: number;
+  /** Longest time until an answer, in ms. Undefined before the first one. */
+  slowestMs?: number;
   /** Number of consecutive requests that could not be sent. */
   unreachable: number;
   isUnfit: boolean;
@@ -218,6 +227,7 @@ class ParallelFetch<Peer, Held> {
         piece,
         sentAtMs: this.#options.runtime.now(),
         place: holder.requests.size + 1,
+        isRepeated: this.#pending.has(piece),
         overtaken: 0,
       };
       holder.requests.add(request);
@@ -229,12 +239,16 @@ class ParallelFetch<Peer, Held> {
   /** Returns the first piece that is not pending, or has been pending for too long. */
   #next(holder: PieceHolder<Held>): number | undefined {
     const { runtime, has } = this.#options;
-    const overdueMs = runtime.now() - this.#retryMs;
+    const { requests, slowestMs = Infinity } = holder;
+    const idleRetryMs = requests.size > 0 ? Infinity : Math.max(CHECK_MS, IDLE_RETRY_FACTOR * slowestMs);
+    const nowMs = runtime.now();
+    const isOverdue = ({ sentAtMs, isRepeated }: PieceRequest): boolean =>
+      nowMs - sentAtMs >= Math.min(this.#retryMs, isRepeated ? Infinity : idleRetryMs);
     const arriving = this.#isSending(holder) ? Array.from(holder.requests, ({ piece }) => piece) : [];
     for (const piece of this.#missing) {
       if (arriving.includes(piece)) continue;
-      const atMs = this.#pending.get(piece)?.sentAtMs;
-      if ((atMs === undefined || atMs <= overdueMs) && has?.(holder.held, piece) !== false) return piece;
+      const request = this.#pending.get(piece);
+      if ((request === undefined || isOverdue(request)) && has?.(holder.held, piece) !== false) return piece;
     }
     return undefined;
   }
@@ -249,7 +263,8 @@ class ParallelFetch<Peer, Held> {
         holder.isPaused = true;
       } else {
         this.#answeredAtMs = runtime.now();
-        this.#slowestMs = Math.max(this.#slowestMs, this.#answeredAtMs - sentAtMs);
+        holder.slowestMs = Math.max(holder.slowestMs ?? 0, this.#answeredAtMs - sentAtMs);
+        this.#slowestMs = Math.max(this.#slowestMs, holder.slowestMs);
         holder.unreachable = 0;
         adaptWindow(holder, request, this.#answeredAtMs - sentAtMs);
         this.#overtake(holder, request);

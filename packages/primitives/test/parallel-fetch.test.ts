@@ -80,15 +80,25 @@ describe('a parallel fetch', () => {
 
   it('requests a piece from another peer if it takes too long, and accepts the first answer', async () => {
     const fetch = start('ab');
+    await fetch.runtime.advance(500);
     await fetch.answer('b2');
     await fetch.answer('b3');
-    await fetch.runtime.advance(1_500);
+    await fetch.runtime.advance(1_000);
     expect(fetch.names()).toBe('a0 a1 b2 b3');
     await fetch.runtime.advance(500);
     expect(fetch.names()).toBe('a0 a1 b2 b3 b0 b1');
     await fetch.answer('a0');
     await fetch.answer('b1');
     expect(fetch.result()).toBe(true);
+  });
+
+  it('lets one idle peer that has answered quickly repeat each piece of a slow one early', async () => {
+    const fetch = start('abcd', { pieces: 8 });
+    for (const name of ['b2', 'b3', 'c4', 'c5', 'd6', 'd7']) await fetch.answer(name);
+    await fetch.runtime.advance(499);
+    expect(fetch.names()).toBe('a0 a1 b2 b3 c4 c5 d6 d7');
+    for (const ms of [1, 500, 500]) await fetch.runtime.advance(ms);
+    expect(fetch.names()).toBe('a0 a1 b2 b3 c4 c5 d6 d7 b0 c1');
   });
 
   it('waits longer before it repeats a request if answers take longer', async () => {

@@ -118,7 +118,8 @@ describe('entries', () => {
       [whole(OTHER, { entryBytes, fails }), whole(LATE, { entryBytes }), whole(LEADER)],
       async ({ world, puller, count }) => {
         const fetching = puller.fetch({ from: 1 as LogIndex, to: LAST, leader: LEADER });
-        await world.sleep(1_000);
+        // An idle member repeats the lost requests after 500 ms.
+        await world.sleep(490);
         expect(count('entriesAsk')).toBe(slices);
         puller.close();
         await fetching;

@@ -110,7 +110,8 @@ export interface ConsensusOptions {
   readonly forgetAfterMs?: number | undefined;
   /**
    * Number of applied entries after which a member takes a snapshot. It takes one earlier if they exceed 16 MiB. If the state
-   * exceeds 32 MiB, snapshots are rarer the larger it is, because each one writes the whole state to disk. Default 10000.
+   * exceeds 32 MiB, snapshots are rarer the larger it is, because each one writes the whole state to disk. Default 10000. Unless you raise it, the members
+   * also take one 10 to 20 s after the entries have exceeded 128 KiB and eight times the state, so that a small state opens quickly.
    */
   readonly snapshotEvery?: number | undefined;
   /**
@@ -257,9 +258,12 @@ export function consensusSettings(options: ConsensusOptions = {}, times: GroupTi
   return settings;
 }
 
+/** Default of {@link ConsensusOptions.snapshotEvery}. */
+export const SNAPSHOT_EVERY = 10_000;
+
 /** Settings for how much of the log is kept. */
 function retention({
-  snapshotEvery = 10_000,
+  snapshotEvery = SNAPSHOT_EVERY,
   retainEntries = 10_000,
   retainFetchedEntries = 100_000,
   retainBytes = 16 * 1024 * 1024,

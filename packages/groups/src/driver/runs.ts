@@ -1,5 +1,5 @@
 import type { Entry } from '@mosaik/raft';
-import { isSwitch } from '@mosaik/state-machine/applier';
+import { isSkip, isSwitch } from '@mosaik/state-machine/applier';
 
 /**
  * Maximum bytes of entries that are applied before other events are processed. An entry with some hundred commands
@@ -15,10 +15,13 @@ const ENTRIES_PER_TURN = 512;
  * the cost of joining a rarely written group would grow with the number of earlier members.
  */
 const CONFIGURATION_BYTES = 64 * 1024;
+/** Size with which an entry counts that skips no numbers of commands. A leader requests a snapshot of a small state with it, see `LongLog`. */
+const REQUEST_BYTES = 16 * 1024 ** 2;
 
 /** Returns the size with which an entry counts towards the next snapshot, in bytes. */
 export function weightOf({ kind, data }: Entry): number {
-  return kind === 'configuration' ? Math.max(CONFIGURATION_BYTES, data.length) : data.length;
+  if (kind === 'configuration') return Math.max(CONFIGURATION_BYTES, data.length);
+  return isSkip(data) && data[1] === 0 ? REQUEST_BYTES : data.length;
 }
 
 interface RunLimits {

@@ -4,10 +4,11 @@ import type { LogStorage } from '@mosaik/raft-log';
 import type { Applier } from '@mosaik/state-machine/applier';
 import type { RetentionLeases } from '../../catch-up/retention-leases.ts';
 import type { Replica } from '../../driver/replica.ts';
-import type { ConsensusSettings } from '../../options.ts';
+import { type ConsensusSettings, SNAPSHOT_EVERY } from '../../options.ts';
 import type { Lineage } from '../../wire/lineage.ts';
 import { ENTRY_BYTES, type LogMark, LogMemory } from './log-memory.ts';
 import { type Capture, writeSnapshot } from './log-recovery.ts';
+import { LongLog } from './long-log.ts';
 import { SnapshotPacer } from './snapshot-pacer.ts';
 import { StateSize } from './state-size.ts';
 
@@ -77,6 +78,7 @@ export class Snapshots {
   /** Undefined if the log is on disk or closed. */
   #memory: LogMemory | undefined;
   readonly #size: StateSize;
+  readonly #longLog: LongLog;
   #retry: Timer | undefined;
   taken = 0;
 
@@ -87,6 +89,7 @@ export class Snapshots {
     this.#openedIndex = this.#lastIndex;
     this.#bytes = options.bytes;
     this.#size = new StateSize(options, () => this.takeMissed());
+    this.#longLog = new LongLog(options);
     if (options.log.durability === 'memory')
       this.#memory = new LogMemory(options.runtime, () => this.takeMissed());
   }
@@ -147,6 +150,9 @@ export class Snapshots {
     const appliedBytes = replica.appliedBytes + ENTRY_BYTES * replica.appliedEntries;
     this.#memory?.applied({ index, appliedBytes }, this.#bytes);
     this.#size.changed();
+    // The size of a snapshot is unknown while it is being written. If snapshots are meant to be rare, there are no early ones.
+    if (!this.#isLocked && this.#every <= SNAPSHOT_EVERY)
+      this.#longLog.applied(replica.appliedBytes - this.#appliedBytes, this.#bytes);
     if (!this.#isDue(index)) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
@@ -156,6 +162,7 @@ export class Snapshots {
     this.#lastIndex = index;
     this.#appliedBytes = replica.appliedBytes;
     this.#appliedWeight = replica.appliedWeight;
+    this.#longLog.reset();
     const unpruned = this.#recent.filter((snapshot) => snapshot.index > this.#pruned);
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     this.#size.measure();
@@ -210,6 +217,7 @@ export class Snapshots {
     this.#bytes = bytes;
     this.#appliedBytes = this.#options.replica.appliedBytes;
     this.#appliedWeight = this.#options.replica.appliedWeight;
+    this.#longLog.reset();
     this.#pruned = Math.max(this.#pruned, index);
     this.#memory?.pruned(index);
     this.#size.measure();
@@ -226,6 +234,7 @@ export class Snapshots {
     this.#memory?.close();
     this.#memory = undefined;
     this.#size.close();
+    this.#longLog.close();
     this.#retry?.cancel();
     return this.idle();
   }

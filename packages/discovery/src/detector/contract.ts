@@ -14,6 +14,8 @@ export interface DetectorHost {
   members(): readonly PeerId[];
   /** Version of the entry that this node holds of a peer, or of itself; undefined when the peer is not in the catalog. */
   versionOf(peer: PeerId): EntryVersion | undefined;
+  /** The shortest round trip of the connection to a peer, in ms. Undefined if there is none, or it was not measured. */
+  shortestRttMs?(peer: PeerId): number | undefined;
   /**
    * Probes a peer once, over the existing connection or a new one. Resolves when it has answered.
    *

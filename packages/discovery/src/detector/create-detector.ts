@@ -19,6 +19,9 @@ export { detectionBoundMs, detectorDefaults, nackAfterMs } from './options.ts';
 const LOST_PROBES = 4;
 /** Longest interval between the probes of a lost peer that announces itself but does not answer, as a multiple of `lostSuspicionMs`. */
 const RECHECK_FACTOR_MAX = 8;
+/** Each of the two phases of a probe lasts for at least this part of the round trip to its peer, up to the time in ms. */
+const DISTANT_ROUND_TRIPS = 0.75;
+const DISTANT_TIMEOUT_MS_MAX = 3_000;
 
 /** The loss of the connection to a process. */
 interface Loss {
@@ -85,7 +88,7 @@ class SwimDetector implements Detector {
       host,
       watch,
       indirectProbes: options.indirectProbes,
-      timeoutMs: () => options.probeTimeoutMs * health.factor,
+      timeoutMs: (peer) => Math.max(options.probeTimeoutMs * health.factor, this.#distantTimeoutMs(peer)),
       mayProbe: (peer, reason) => this.#mayProbe(peer, reason),
       isDoubtful: (peer) => this.#suspicions.has(peer),
       onEnd: (run, outcome, missingNacks) => this.#onProbed(run, outcome, missingNacks),
@@ -229,6 +232,11 @@ class SwimDetector implements Detector {
       if (!this.#suspicions.has(peer)) this.#probes.launch(peer, 'unreachable');
       if (factor < RECHECK_FACTOR_MAX) this.#recheck(loss, 2 * factor);
     });
+  }
+
+  /** Time that the answer of a distant peer needs. It would otherwise be suspected again and again, and announce each refutation to all nodes. */
+  #distantTimeoutMs(peer: PeerId): number {
+    return Math.min(DISTANT_TIMEOUT_MS_MAX, DISTANT_ROUND_TRIPS * (this.#host.shortestRttMs?.(peer) ?? 0));
   }
 
   #mayProbe(peer: PeerId, reason: ProbeReason): boolean {

@@ -16,8 +16,8 @@ export interface ProbePoolParts {
   readonly mayProbe: (target: PeerId, reason: ProbeReason) => boolean;
   /** Number of helpers for indirect probes. */
   readonly indirectProbes: number;
-  /** Returns the timeout of a probe that starts now, in ms. */
-  readonly timeoutMs: () => number;
+  /** Returns the timeout of a probe of a peer that starts now, in ms. */
+  readonly timeoutMs: (target: PeerId) => number;
   /** Whether a peer should not be used as a helper. */
   readonly isDoubtful: (peer: PeerId) => boolean;
   readonly onEnd: ProbeListener;
@@ -58,7 +58,7 @@ export class ProbePool {
       target,
       version,
       reason,
-      timeoutMs: this.#parts.timeoutMs(),
+      timeoutMs: this.#parts.timeoutMs(target),
       // The node that started the rumour has already asked helpers. If every node did, each would cause three more dials after a crash.
       chooseHelpers: () => (reason === 'rumour' ? [] : this.#helpersFor(target)),
     };

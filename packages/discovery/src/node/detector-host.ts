@@ -29,6 +29,7 @@ export function detectorHost(options: DetectorHostOptions): DetectorHost {
     watchable: () => neighbours().watchable,
     members: () => state.peers(),
     versionOf: (peer) => (peer === self ? ownVersion() : state.get(peer)?.entry.version),
+    shortestRttMs: (peer) => transport.rtt(peer, 'shortest'),
     ping: (peer, signal) => probes.ping(peer, signal),
     pingThrough: (helper, target, signal) => probes.pingThrough(helper, target, signal),
     spread: options.spread,

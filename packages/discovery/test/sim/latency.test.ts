@@ -1,7 +1,7 @@
 import type { World, WorldOptions } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
-import { inWorld, isConverged, knowEachOther, type Node, startCluster } from './cluster.ts';
+import { inWorld, isConverged, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
 
 function distant(seed: number, latencyMs: number): WorldOptions {
   return { seed, network: { latencyMs, jitterMs: latencyMs / 10 } };
@@ -33,6 +33,25 @@ it('an idle network suspects no node although connecting takes longer than a pro
       expect(versions()).toEqual(before);
     });
   }));
+
+it('an idle network does not suspect one node whose round trip exceeds the time limit of a probe', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startCluster(world, 5);
+    const host = world.host('satellite');
+    world.faults.slow(
+      host,
+      nodes.map((node) => node.host),
+      { latencyMs: 600 },
+    );
+    const satellite = await startNode(host, { bootstrap: ['sim://n0'] });
+    await world.sleep(90_000);
+    const { update } = satellite.discovery.me.version;
+    await world.sleep(60_000);
+    expect(satellite.discovery.me.version.update).toBe(update);
+    host.crash({ mode: 'powerLoss' });
+    await world.until(() => knowEachOther(nodes), { withinMs: 10_000, everyMs: 100 });
+  });
+});
 
 it('a node joins although connecting takes longer than the usual time limit of a dial', async () => {
   await inWorld(distant(1, 1_000), async (world) => {

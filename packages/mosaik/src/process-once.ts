@@ -24,6 +24,12 @@ const CHECK_MAX_MS = 500;
 const CHECK_MS_PER_LOG = 5;
 /** Time after which a standby opens a replay anyway. It may reach logs that the other process cannot read. */
 const STANDBY_MAX_MS = 15_000;
+/**
+ * On a quiet stream, a process keeps its replay if another one has applied the same records first. It stands by if that happens more often than at
+ * this interval on average, in ms, or more than {@link RACES_MAX} times in quick succession.
+ */
+const RACE_EVERY_MS = 400;
+const RACES_MAX = 5;
 /** Number of logs from which the cursor is a considerable part of a command. */
 const MANY_LOGS = 500;
 
@@ -70,7 +76,7 @@ export async function processOnce<Out, Parts extends ProgressParts>(
   try {
     let checkMs = CHECK_MIN_MS;
     while (signal?.aborted !== true) {
-      const end = await applyReplay(processing);
+      const end = await applyReplay(runtime, processing);
       if (end === 'overtaken') checkMs = await standBy(runtime, processing, checkMs);
     }
   } catch (thrown) {
@@ -92,7 +98,10 @@ interface Processing<Out> {
 }
 
 /** Applies records from the stored cursor on, until another process has applied them first, or a new replay is needed. */
-async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken' | 'ended'> {
+async function applyReplay<Out>(
+  runtime: Runtime,
+  processing: Processing<Out>,
+): Promise<'overtaken' | 'ended'> {
   const { replay, progress, apply, signal, limit, maxRecords } = processing;
   const saved = await savedCursorOf(progress, signal);
   await using records = replay(saved?.value ?? 'start');
@@ -100,6 +109,7 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
   using _watch = closeWithSpace(records, progress);
   let position = saved?.version;
   let transactions = 0;
+  const mayRace = limitRaces(runtime);
   for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {
     const applied = await progress
       .transact(
@@ -121,7 +131,12 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
         return undefined;
       });
     if (applied === undefined) break;
-    if (!applied.value) return 'overtaken';
+    if (!applied.value) {
+      const stored = progress.cursor.entry();
+      if (!mayRace() || !isSamePlace(stored?.value, cursor)) return 'overtaken';
+      position = stored?.version;
+      continue;
+    }
     position = applied.version;
     // A few large records must not limit the rate for ever.
     if (maxRecords === limit || ++transactions < TRANSACTIONS_BEFORE_GROWTH) continue;
@@ -129,6 +144,26 @@ async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken
     break;
   }
   return 'ended';
+}
+
+/** Returns a function that counts a lost race for a batch, and returns whether they are still rare. See {@link RACE_EVERY_MS}. */
+function limitRaces(runtime: Runtime): () => boolean {
+  let paidUntilMs = runtime.now();
+  return () => {
+    const nowMs = runtime.now();
+    paidUntilMs = Math.max(paidUntilMs, nowMs - RACES_MAX * RACE_EVERY_MS) + RACE_EVERY_MS;
+    return paidUntilMs <= nowMs;
+  };
+}
+
+/** Whether two replays continue with the same records. They may list their logs in different orders. */
+function isSamePlace(stored: Cursor | undefined, own: Cursor): boolean {
+  const textOf = ({ positions }: Cursor): string =>
+    positions
+      .map(({ producer, log, next, isOver = false }) => `${producer}/${log}/${next}/${isOver}`)
+      .sort()
+      .join();
+  return stored !== undefined && textOf(stored) === textOf(own);
 }
 
 /**

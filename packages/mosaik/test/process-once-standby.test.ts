@@ -54,6 +54,19 @@ it('a standby of processOnce adapts to the pauses of a slow stream', async () =>
   });
 });
 
+it('processes of processOnce keep their replays while datums arrive every 2 s', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const { totals, active, standby, sendFor } = await withStandby(world, 2_000);
+    await world.sleep(1_000);
+    await sendFor(60_000);
+    expect([totals.count.get(), active.replays, standby.replays]).toEqual([31, 1, 1]);
+    active.stop.abort();
+    await sendFor(2_000);
+    expect(totals.count.get()).toBe(32);
+  });
+});
+
 it('a standby of processOnce takes over a busy stream within 0.3 s, also after an earlier pause', async () => {
   const world = createWorld({ seed: 1, networkName: 'demo' });
   await world.run(async () => {

@@ -5,6 +5,7 @@ import {
   closingOnError,
   createLog,
   createScope,
+  deferredModule,
   InvalidArgumentError,
   inTurns,
   type Log,
@@ -33,7 +34,7 @@ import type { Replay, ReplayOptions } from './replay/replay.ts';
 import { ReplayNode } from './replay/replay-node.ts';
 import { replaySettings } from './replay/settings.ts';
 import type { Retained, RetainOptions } from './retain/retained.ts';
-import { RetainedNode } from './retain/retained-node.ts';
+import type { RetainedNode } from './retain/retained-node.ts';
 import { retainSettings } from './retain/settings.ts';
 import { RetainListeners } from './retain-listeners.ts';
 import { ALL_LINKS_MAX, LogServer } from './serve/server.ts';
@@ -58,6 +59,9 @@ const DOWNLOAD_BYTES_MAX = 8 * 1024 * 1024;
 const OPENS_PER_TURN = 16;
 
 const OWN_LINKS_PER_PEER = 16;
+
+/** The code that writes, trims and mirrors logs. Most web pages only read them. */
+const retention = deferredModule(() => import('./retain/retained-node.ts'));
 
 /** What all replays of a stream share. Creating it takes twice as long as opening a replay. */
 interface ReplayedStream {
@@ -161,6 +165,8 @@ export class StoreNode extends Closable implements Store {
     requireObject('options', options);
     const settings = retainSettings(definition, options);
     const { id, name } = definition;
+    const { RetainedNode } = retention.loaded ?? (await retention.load());
+    this.#requireOpen();
     if (this.#retained.has(id))
       throw new InvalidArgumentError(
         'definition',

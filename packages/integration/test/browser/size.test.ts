@@ -2,15 +2,15 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { bundlePages } from '../support/browser.ts';
 
-/** Loaded when a page uses the first group, collection or queue. */
-const ON_DEMAND = 'replication';
+/** Loaded when a page uses the first group, collection or queue, and when it retains a stream. */
+const ON_DEMAND = ['replication', 'retained-node'];
 
 it('a page that uses streams loads at most 250 KB of code, compressed', async () => {
   const scripts = await bundlePages();
   const loaded = new Set<string>();
   const load = (fileName: string): void => {
     const script = scripts.find((found) => found.fileName === fileName);
-    if (script === undefined || script.name === ON_DEMAND || loaded.has(fileName)) return;
+    if (script === undefined || ON_DEMAND.includes(script.name) || loaded.has(fileName)) return;
     loaded.add(fileName);
     for (const next of [...script.imports, ...script.dynamicImports]) load(next);
   };

@@ -12,7 +12,7 @@ import {
 } from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
-import { CREDIT_BYTES_MIN, MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
+import { CREDIT_BYTES_MIN, MESSAGE_COST_BYTES, SLOW_CREDIT_MS, WINDOW_BYTES } from './window.ts';
 
 /** Size of a part above which its frame is freed when it was sent. A link copies smaller ones. */
 const FREED_BYTES_MIN = 8 * 1024;
@@ -56,6 +56,8 @@ export abstract class CallSide implements LinkCall {
   #unreadBytes = 0;
   /** Size of the messages that were read and that the other side does not know about yet. */
   #readBytes = 0;
+  /** Monotonic time at which a message was first read while the other side had no credit. Undefined after each credit. */
+  #starvedSinceMs: number | undefined;
   #isOver = false;
   readonly #isRepeatable: boolean;
   #wake: (() => void) | undefined;
@@ -191,7 +193,8 @@ export abstract class CallSide implements LinkCall {
 
   /** Returns a frame that allows the other side to send more, if it has used much of its credit. */
   protected nextCredit(): Uint8Array | undefined {
-    if (this.#readBytes < CREDIT_BYTES_MIN) return undefined;
+    if (!this.#isCreditDue()) return undefined;
+    this.#starvedSinceMs = undefined;
     const bytes = this.#readBytes;
     this.#readBytes = 0;
     return encodeCredit(this.id, bytes);
@@ -205,7 +208,15 @@ export abstract class CallSide implements LinkCall {
   protected giveCredit(bytes: number): void {
     this.#unreadBytes -= bytes;
     this.#readBytes += bytes;
-    if (!this.#isOver && this.#readBytes >= CREDIT_BYTES_MIN) this.multiplexer.enqueue(this);
+    if (!this.#isOver && this.#isCreditDue()) this.multiplexer.enqueue(this);
+  }
+
+  #isCreditDue(): boolean {
+    if (this.#readBytes >= CREDIT_BYTES_MIN) return true;
+    if (this.#readBytes === 0 || this.#unreadBytes + this.#readBytes < WINDOW_BYTES) return false;
+    const nowMs = this.multiplexer.runtime.now();
+    this.#starvedSinceMs ??= nowMs;
+    return nowMs - this.#starvedSinceMs >= SLOW_CREDIT_MS;
   }
 
   receive({ kind, body }: Frame): void {

@@ -55,7 +55,7 @@ export class Multiplexer {
   /** Monotonic time by which the current frame had arrived. */
   receivedAtMs = 0;
   readonly budgets: CallBudgets;
-  readonly #runtime: Runtime;
+  readonly runtime: Runtime;
   readonly #onUnknown: UnknownFrameHandler;
   readonly #calls = new InFlightMap<number, LinkCall>();
   /** Frames that must be sent before those of the calls. */
@@ -83,7 +83,7 @@ export class Multiplexer {
 
   constructor(runtime: Runtime, budgets: CallBudgets, onUnknown: UnknownFrameHandler) {
     this.budgets = budgets;
-    this.#runtime = runtime;
+    this.runtime = runtime;
     this.#onUnknown = onUnknown;
   }
 
@@ -98,7 +98,7 @@ export class Multiplexer {
   }
 
   pollsOf(id: FunctionId): Polls {
-    if (!this.#polls.has(id)) this.#polls.set(id, new Polls(this.#runtime));
+    if (!this.#polls.has(id)) this.#polls.set(id, new Polls(this.runtime));
     return this.#polls.get(id) as Polls;
   }
 
@@ -204,7 +204,7 @@ export class Multiplexer {
 
   /** Ends all calls, because the link has ended or could not be opened. */
   lose(reason: string): Promise<void> {
-    return inTurns(this.#runtime, this.#calls.values(), (call) => call.lose(reason, this.#isRestRefused), {
+    return inTurns(this.runtime, this.#calls.values(), (call) => call.lose(reason, this.#isRestRefused), {
       perTurn: FAILURES_PER_TURN,
     });
   }
@@ -227,7 +227,7 @@ export class Multiplexer {
 
   /** Returns the length of the next run. It grows while runs follow each other quickly, because short ones cost a third of the highest rate. */
   #beginRun(): number {
-    const nowMs = this.#runtime.now();
+    const nowMs = this.runtime.now();
     const isQuick = nowMs - this.#runAtMs < QUICK_RUN_MS;
     this.#runAtMs = nowMs;
     this.#runLength = isQuick ? Math.min(2 * this.#runLength, RUN_MAX) : RUN_MIN;

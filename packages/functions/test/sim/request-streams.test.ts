@@ -44,6 +44,23 @@ const errorOf = (call: Promise<unknown>): Promise<CallError> =>
   );
 
 describe('a stream of requests', () => {
+  it('reads its source about once a second, however slowly the handler reads', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      handler.functions.handler(Sum, async (values) => {
+        for await (const _ of values) await world.sleep(100);
+        return 0;
+      });
+      const source = counted(1_000_000);
+      void errorOf(caller.functions.caller(Sum)(source.values()));
+      await world.sleep(5_000);
+      for (let round = 0; round < 10; round++) {
+        const { sent } = source;
+        await world.until(() => source.sent > sent, { withinMs: 1_500 });
+      }
+    });
+  });
+
   it('is sent at the rate at which the handler reads it', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');

@@ -32,13 +32,24 @@ describe('a consumer of a share with a backlog', () => {
     expect((await batchesOf(range(0, 300), () => 50)).length).toBeLessThan(15);
   });
 
-  it.each([50, 200])(
-    'receives work for at most 250 ms at once if each datum takes %d ms',
-    async (datumMs) => {
-      const batches = await batchesOf(range(0, 30), (count) => count * datumMs);
-      for (const { length } of batches) expect(length * datumMs).toBeLessThanOrEqual(250);
-    },
-  );
+  it('receives large batches if each batch takes 500 ms', async () => {
+    expect((await batchesOf(range(0, 300), () => 500)).length).toBeLessThan(20);
+  });
+
+  it('receives work for at most 250 ms at once if each datum takes 50 ms', async () => {
+    const batches = await batchesOf(range(0, 30), (count) => count * 50);
+    for (const { length } of batches) expect(length * 50).toBeLessThanOrEqual(250);
+  });
+
+  it('receives single datums of 200 ms each, apart from rare trials of two after the first eight', async () => {
+    const sizes = (await batchesOf(range(0, 300), (count) => count * 200)).map(({ length }) => length);
+    expect(sizes.slice(0, 8)).toEqual(Array(8).fill(1));
+    expect(sizes.filter((size) => size > 1)).toEqual([2, 2, 2]);
+  });
+
+  it('receives only single datums if each takes 2 s', async () => {
+    expect(await batchesOf(range(0, 30), (count) => count * 2_000)).toHaveLength(30);
+  });
 
   it('returns to large batches soon after each of several stalls', async () => {
     let reads = 0;

@@ -22,6 +22,7 @@ import { Introductions } from './consumer/introductions.ts';
 import { consumerSettings } from './consumer/settings.ts';
 import { requireStream, type StreamDefinition } from './definition.ts';
 import { consumerMetrics, producerMetrics } from './metrics.ts';
+import { Downstream } from './producer/downstream.ts';
 import { ProducerHandle } from './producer/handle.ts';
 import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
@@ -60,6 +61,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #backlog = { bytes: 0 };
+  readonly #downstream: Downstream;
   readonly #knownProducers = { count: 0, hasAlerted: false };
   readonly #evaluations: TurnBudget;
   /** Has no room for any item, so each one waits for the next turn. */
@@ -76,6 +78,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#options = options;
     this.#sends = new SendBudget(transport.runtime);
     this.#seals = new SealScheduler(transport.runtime);
+    this.#downstream = new Downstream(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#turns = new TurnBudget(transport.runtime, 0);
     this.#closes = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
@@ -151,6 +154,7 @@ export class StreamsNode extends Closable implements Streams {
           metrics: consumerMetrics(transport.metrics, definition.name),
           open: (peer, wait) => this.#links.open(peer, wait),
           introductions: this.#introductions,
+          stagesToReader: () => this.#downstream.stagesToReader(),
           ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
           isNodeClosing: () => this.isClosing || this.#options.closing?.aborted === true,
           onClosing: () => this.#removeConsumer(consumer as ConsumerNode<unknown>),
@@ -225,6 +229,7 @@ export class StreamsNode extends Closable implements Streams {
           sends: this.#sends,
           seals: this.#seals,
           backlog: this.#backlog,
+          downstream: this.#downstream,
           shareSlices: this.#shareSlices,
           shortestRttMs: (peer) => transport.rtt(peer, 'shortest'),
           loopback: () => this.#links.loopback(),

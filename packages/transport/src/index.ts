@@ -21,7 +21,7 @@ export {
 } from './errors.ts';
 export { type BufferLease, freeWhenSent, leaseBuffer } from './link/buffer-lease.ts';
 export { describeLinkEnd, isCleanEnd, type LinkEnd } from './link/close-reason.ts';
-export type { Direction, Link, LinkStats } from './link/link.ts';
+export type { Direction, FlushOptions, Link, LinkStats } from './link/link.ts';
 export {
   type MemberEndedListener,
   Membership,

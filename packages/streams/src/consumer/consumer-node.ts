@@ -48,6 +48,8 @@ interface ConsumerNodeOptions<Out> {
   readonly metrics: ConsumerMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
+  /** See `Downstream.stagesToReader`. */
+  readonly stagesToReader: () => number | undefined;
   /** Catalog information about this node while it produces the stream itself. */
   readonly ownProducer: () => PeerInfo | undefined;
   readonly onClosing: () => void;
@@ -285,7 +287,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   #start(info: PeerInfo): void {
-    const { scope, discovery, metrics, open, introductions } = this.#options;
+    const { scope, discovery, metrics, open, introductions, stagesToReader } = this.#options;
     const { source, position } = this.#known.resume(info.peer);
     const subscription = new Subscription({
       scope: scope.child(shortId(info.peer)),
@@ -301,6 +303,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       open,
       introductions,
       discovery,
+      stagesToReader,
       readCount: () => this.counts.datums + this.counts.gaps,
       onChange: (changed) => this.#onChange(changed),
     });

@@ -61,6 +61,8 @@ export interface SubscriptionOptions {
   readonly discovery: Discovery;
   /** Returns the number of records that the application has read, from all producers. */
   readonly readCount: () => number;
+  /** See `Downstream.stagesToReader`. */
+  readonly stagesToReader: () => number | undefined;
   /** Called when `state` has changed. */
   readonly onChange: (subscription: Subscription) => void;
 }
@@ -257,18 +259,19 @@ export class Subscription {
   }
 
   /**
-   * Tells the producer that the application still reads, as long as the inbox is full. The link makes room only after hundreds of kilobytes, so a
-   * slow consumer would look like one that has stopped.
+   * Reports to the producer that the application still reads, or waits for one that does, as long as the inbox is full. The link makes room only after
+   * hundreds of kilobytes, so a slow consumer would look like one that has stopped.
    */
   #reportReading(): void {
-    const { scope, readCount, share } = this.#options;
+    const { scope, readCount, share, stagesToReader } = this.#options;
     if (this.#isReporting || share !== undefined) return;
     this.#isReporting = true;
     const before = readCount();
     scope.after(READING_EVERY_MS, () => {
       this.#isReporting = false;
       if (!this.#isInboxFull || this.#link?.end !== undefined) return;
-      if (readCount() > before) this.#link?.trySendEncoded(encodeReading());
+      const stages = readCount() > before ? 0 : stagesToReader();
+      if (stages !== undefined) this.#link?.trySendEncoded(encodeReading(stages));
       this.#reportReading();
     });
   }

@@ -19,6 +19,7 @@ import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
 import { type Backlog, Congestion } from './congestion.ts';
+import type { Downstream } from './downstream.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
 import { OpenBlock } from './open-block.ts';
@@ -34,11 +35,16 @@ import type { Subscriber } from './subscribers/subscriber.ts';
 const FLUSHING = 'flushing a stream';
 const UNSHARED_FLUSH_MAX = 2;
 
-interface FanoutOptions {
-  readonly scope: Scope;
+/** The parts that all producers of a node share. */
+export interface SharedByProducers {
   readonly seals: SealScheduler;
   readonly backlog: Backlog;
+  readonly downstream: Downstream;
   readonly sends: SendBudget;
+}
+
+interface FanoutOptions extends SharedByProducers {
+  readonly scope: Scope;
   readonly disconnectLagging: boolean;
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
   readonly copiedBytes: number;
@@ -87,7 +93,7 @@ export class Fanout {
   #isAssessmentDue = false;
 
   constructor(options: FanoutOptions) {
-    const { scope, disconnectLagging, journal, onUndelivered, onJournalFailed } = options;
+    const { scope, journal, onUndelivered, onJournalFailed } = options;
     this.#options = options;
     this.#runtime = scope.runtime;
     this.deliveries = onUndelivered && new DeliveryTracker(onUndelivered);
@@ -97,13 +103,7 @@ export class Fanout {
     this.#dispatchedTo = this.#next;
     const hasJournal = journal !== undefined;
     this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal });
-    const { dispatched } = this;
-    this.#congestion = new Congestion({
-      scope,
-      channels: this.#channels,
-      dispatched,
-      backlog: options.backlog,
-    });
+    this.#congestion = new Congestion({ ...options, channels: this.#channels, dispatched: this.dispatched });
     this.#openBlock = new OpenBlock({
       runtime: scope.runtime,
       seals: options.seals,
@@ -113,7 +113,7 @@ export class Fanout {
     });
     const onChange = (): void => this.#updateHeld();
     this.#backpressure = new Backpressure(
-      { scope, disconnectLagging, hasJournal, channels: this.#channels, drop: (slow) => this.#drop(slow) },
+      { ...options, hasJournal, channels: this.#channels, drop: (slow) => this.#drop(slow) },
       onChange,
     );
     if (journal === undefined) return;

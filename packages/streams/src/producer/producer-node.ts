@@ -17,12 +17,10 @@ import { FullError, JournalFailedError, OfflineError, ProducerClosedError } from
 import type { ProducerMetrics } from '../metrics.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
-import type { Backlog } from './congestion.ts';
-import { Fanout } from './fanout.ts';
+import { Fanout, type SharedByProducers } from './fanout.ts';
 import { FINISH_MS, finishOrAlert } from './finish.ts';
 import type { Journal } from './journal.ts';
 import type { ProducerStats } from './producer.ts';
-import type { SealScheduler } from './seal-scheduler.ts';
 import type { SendBudget } from './send-budget.ts';
 import { SendQueue, type SendTarget } from './send-queue.ts';
 import type { ProducerSettings } from './settings.ts';
@@ -36,7 +34,7 @@ import { Rejections } from './subscribers/rejections.ts';
 import { Subscriber } from './subscribers/subscriber.ts';
 import { UndeliveredQueue } from './undelivered-queue.ts';
 
-interface ProducerNodeOptions<In> {
+interface ProducerNodeOptions<In> extends SharedByProducers {
   readonly definition: StreamDefinition<In, unknown>;
   readonly settings: ProducerSettings<In>;
   readonly scope: Scope;
@@ -45,9 +43,6 @@ interface ProducerNodeOptions<In> {
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly metrics: ProducerMetrics;
   /** Shared by all producers of the node. */
-  readonly sends: SendBudget;
-  readonly seals: SealScheduler;
-  readonly backlog: Backlog;
   readonly shareSlices: TimeSlices;
   readonly shortestRttMs: (peer: PeerId) => number | undefined;
   /** Creates a link within this node. */
@@ -232,6 +227,7 @@ export class ProducerNode<In> {
     return new Fanout({
       seals: this.#options.seals,
       backlog: this.#options.backlog,
+      downstream: this.#options.downstream,
       sends: this.#sends,
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,

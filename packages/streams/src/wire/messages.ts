@@ -103,8 +103,18 @@ export function encodeCheck(): Uint8Array {
   return withKind(Kind.Check, []);
 }
 
-export function encodeReading(): Uint8Array {
-  return withKind(Kind.Reading, []);
+/** @param stages Number of nodes that wait in `send` before the application that reads. It is 0 if that is the consumer's own. */
+export function encodeReading(stages: number): Uint8Array {
+  return withKind(Kind.Reading, [stages]);
+}
+
+/**
+ * Returns the number of stages. Older consumers send none.
+ *
+ * @throws {DecodeError} when the message is malformed.
+ */
+export function decodeReading(message: Uint8Array): number {
+  return readInteger(bodyOf(message, Kind.Reading, SMALL_LIMITS)[0] ?? 0);
 }
 
 export function encodeFinished({ next }: Finished): Uint8Array {

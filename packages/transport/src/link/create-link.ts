@@ -17,7 +17,7 @@ import type { Channel, ChannelEnd, ChannelFactory } from './channel.ts';
 import type { LinkEnd } from './close-reason.ts';
 import { decodeControl, encodeClose, isCloseCode } from './frame.ts';
 import { FramingError } from './inbox.ts';
-import type { Direction, Link, LinkStats } from './link.ts';
+import type { Direction, FlushOptions, Link, LinkStats } from './link.ts';
 import { Receiver } from './receiver.ts';
 import { LinkSender } from './sender.ts';
 
@@ -152,7 +152,7 @@ class ChannelLink<M> implements Link<M> {
     return this.#sender.trySend(payload);
   }
 
-  flushed(options: WaitOptions = {}): Promise<void> {
+  flushed(options: FlushOptions = {}): Promise<void> {
     return this.#sender.flushed(options);
   }
 

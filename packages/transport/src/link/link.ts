@@ -1,6 +1,12 @@
 import type { PeerId, WaitOptions } from '@mosaik/primitives';
 import type { LinkEnd } from './close-reason.ts';
 
+/** Options of {@link Link.flushed}. */
+export interface FlushOptions extends WaitOptions {
+  /** Whether to wait until the connection accepts further data, too. Until then, the last messages may wait for a slow reader. Default false. */
+  readonly untilDrained?: boolean;
+}
+
 /** Which side opened a link or connection: `outbound` means this node. */
 export type Direction = 'inbound' | 'outbound';
 
@@ -59,7 +65,7 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   /** Like {@link Link.trySend}, for an encoded message. */
   trySendEncoded(payload: Uint8Array): boolean;
   /** Resolves when all messages have been passed to the connection, including those that other tasks send while it waits. */
-  flushed(options?: WaitOptions): Promise<void>;
+  flushed(options?: FlushOptions): Promise<void>;
   /**
    * Number of further bytes that the connection can send soon: a few KiB on a slow and busy path, and up to `Infinity` otherwise. It is above 0 after
    * {@link Link.flushed}. A sender that keeps the rest in its own queue can still put urgent messages first.

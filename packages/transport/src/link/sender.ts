@@ -3,6 +3,7 @@ import { FrameTooLargeError, LinkEndedError, TooManyWaitingError } from '../erro
 import type { Protocol } from '../protocol.ts';
 import type { Channel } from './channel.ts';
 import type { LinkEnd } from './close-reason.ts';
+import type { FlushOptions } from './link.ts';
 import { FRAME_BYTES, Outbox } from './outbox.ts';
 
 /** Returned by all sends that found room, so that accepting a message allocates no promise. */
@@ -83,12 +84,12 @@ export class LinkSender {
     return true;
   }
 
-  flushed(options: WaitOptions): Promise<void> {
-    return waitFor<void>('flushing a link', options.signal, (resolve, reject) => {
+  flushed({ signal, untilDrained }: FlushOptions): Promise<void> {
+    return waitFor<void>('flushing a link', signal, (resolve, reject) => {
       const check = (): void => {
         // A frame that waits for its turn has not reached the connection. `drained` follows when it has.
-        const isEmpty =
-          this.#outbox.bytes === 0 && this.#waiting.size === 0 && !this.#channel?.isWaitingForTurn;
+        const isHeld = this.#channel?.isWaitingForTurn || (untilDrained && this.#isBlocked);
+        const isEmpty = this.#outbox.bytes === 0 && this.#waiting.size === 0 && !isHeld;
         if (isEmpty && !this.#hasDropped) resolve();
         else if (this.#end) reject(new LinkEndedError(this.#end));
         else this.#onEmpty.add(check);

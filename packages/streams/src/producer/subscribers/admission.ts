@@ -14,8 +14,8 @@ import { StreamCode } from '../../codes.ts';
 import { NOT_IN_CATALOG } from '../../consumer/refusals.ts';
 import { type Selector, selectorOf } from '../../criteria/filter.ts';
 import { CriteriaError } from '../../errors.ts';
-import { decodeSubscribe, Kind, kindOf, type Subscribe } from '../../wire/messages.ts';
-import type { SubscriptionRefusal, SubscriptionRequest } from './capacity.ts';
+import { decodeReading, decodeSubscribe, Kind, kindOf, type Subscribe } from '../../wire/messages.ts';
+import type { ReadingReport, SubscriptionRefusal, SubscriptionRequest } from './capacity.ts';
 
 /** Time that a peer has for sending its request after it has opened a link. */
 const SUBSCRIBE_MS = 10_000;
@@ -65,7 +65,7 @@ async function judge(
   try {
     const request = await readRequest(link, options.runtime);
     if (request === undefined) return undefined;
-    const reading = { atMs: Number.NEGATIVE_INFINITY };
+    const reading = { atMs: Number.NEGATIVE_INFINITY, stages: 0 };
     if (request.share === undefined) void followReports(link, reading, options.runtime);
     // Other subscriptions on a shared link rely on this entry, even if this one is refused.
     feed(link.peer, request.entry, options);
@@ -106,15 +106,22 @@ async function readRequest(link: Link<Uint8Array>, runtime: Runtime): Promise<Su
  */
 async function followReports(
   link: Link<Uint8Array>,
-  reading: { atMs: number },
+  reading: ReadingReport,
   runtime: Runtime,
 ): Promise<void> {
   const take = (message: Uint8Array | undefined): boolean => {
-    if (message && kindOf(message) === Kind.Reading) reading.atMs = runtime.now();
+    if (message && kindOf(message) === Kind.Reading) {
+      reading.stages = decodeReading(message);
+      reading.atMs = runtime.now();
+    }
     return message !== undefined;
   };
-  // A variable would keep the last message in memory.
-  while (await link.receive().then(take, () => false));
+  try {
+    // A variable would keep the last message in memory.
+    while (await link.receive().then(take));
+  } catch (thrown) {
+    if (thrown instanceof DecodeError) await link.close(StreamCode.Malformed, thrown.message);
+  }
 }
 
 /**

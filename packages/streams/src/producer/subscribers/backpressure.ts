@@ -1,4 +1,5 @@
 import type { Runtime, Scope, Timer } from '@mosaik/primitives';
+import type { Downstream, HeldProducer } from '../downstream.ts';
 import type { Subscriber } from './subscriber.ts';
 import { BURST_MS, type TimeAccount } from './time-account.ts';
 
@@ -24,6 +25,7 @@ interface BackpressureOptions {
   readonly channels: ReadonlySet<Subscriber>;
   readonly disconnectLagging: boolean;
   readonly hasJournal: boolean;
+  readonly downstream: Downstream;
   readonly drop: (channel: Subscriber) => void;
 }
 
@@ -35,7 +37,7 @@ interface BackpressureOptions {
  * including new ones, receive data at their common rate, no matter how full some queues once were. The subscriptions of one peer wait for
  * each other, unless one of them stands still.
  */
-export class Backpressure {
+export class Backpressure implements HeldProducer {
   readonly #options: BackpressureOptions;
   readonly #runtime: Runtime;
   readonly #onChange: () => void;
@@ -69,6 +71,14 @@ export class Backpressure {
     if (this.#isWanted === isWanted) return;
     this.#isWanted = isWanted;
     this.assess();
+  }
+
+  stagesToReader(nowMs: number): number {
+    const stagesOf = (channel: Subscriber): number => {
+      if (channel.isShare) return channel.stalledMs(nowMs) < SHARE_STALL_MS ? 0 : Infinity;
+      return nowMs - channel.reading.atMs < STALL_MS ? channel.reading.stages : Infinity;
+    };
+    return this.#full.values().reduce((least, channel) => Math.min(least, stagesOf(channel)), Infinity);
   }
 
   /** Whether a queue is full. Only then do starving consumers matter. */
@@ -105,7 +115,7 @@ export class Backpressure {
   assess(): void {
     this.#delayed?.cancel();
     this.#delayed = undefined;
-    const { channels, disconnectLagging } = this.#options;
+    const { channels, disconnectLagging, downstream } = this.#options;
     const all = [...channels];
     const full = all.filter((channel) => channel.isFull);
     this.#full = new Set(full);
@@ -124,6 +134,8 @@ export class Backpressure {
     const charged = new Set(slow.map(({ account }) => account.waiting));
     for (const { account } of all) account.waiting.setWaiting(charged.has(account.waiting), nowMs);
     this.#watch(full, { isHeld, delaysOthers, nowMs });
+    if (isHeld && this.#isWanted) downstream.held.add(this);
+    else downstream.held.delete(this);
     if (isHeld === this.#isHeld) return;
     this.#isHeld = isHeld;
     this.#onChange();
@@ -153,7 +165,7 @@ export class Backpressure {
 
   /** Returns for how long a consumer has taken no data, as far as this counts towards its disconnection. */
   #stalledMs(channel: Subscriber, nowMs: number): number {
-    const unreportedMs = this.#ignoresReports ? Number.POSITIVE_INFINITY : channel.unreportedMs(nowMs);
+    const unreportedMs = this.#ignoresReports ? Number.POSITIVE_INFINITY : nowMs - channel.reading.atMs;
     const stalledMs = Math.min(channel.stalledMs(nowMs), unreportedMs);
     if (stalledMs < STALL_MS - OBSERVED_MS) return stalledMs;
     const knownMs = this.#observedSinceMs.get(channel);

@@ -22,13 +22,20 @@ export interface SubscriptionRefusal {
   readonly reason: string;
 }
 
+/** The last report of a consumer that it reads from its full buffer. */
+export interface ReadingReport {
+  /** Monotonic time of its arrival. */
+  atMs: number;
+  /** See `encodeReading`. */
+  stages: number;
+}
+
 /** A request for a subscription. */
 export interface SubscriptionRequest {
   readonly link: Link<Uint8Array>;
   readonly info: PeerInfo;
   readonly selector: Selector | undefined;
-  /** Monotonic time at which the consumer has last reported that it reads. */
-  readonly reading?: { readonly atMs: number };
+  readonly reading?: ReadingReport;
   /** Name of the share that the consumer wants to join. */
   readonly share: string | undefined;
 }

@@ -7,6 +7,7 @@ import { type ChannelView, channelStats } from '../../stats.ts';
 import { BLOCK_BYTES, type Block } from '../../wire/block.ts';
 import type { BlockCursor } from '../../wire/block-reader.ts';
 import { type Epoch, encodeAccepted, encodeFinished, type Sequence } from '../../wire/messages.ts';
+import type { ReadingReport } from './capacity.ts';
 import { CriteriaWriter } from './criteria-writer.ts';
 import type { DeliveryTracker } from './delivery-tracker.ts';
 import type { PeerAccount } from './peer-accounts.ts';
@@ -26,8 +27,7 @@ export interface SubscriberOptions {
   readonly link: Link<Uint8Array>;
   /** Set if the link leads to a share, whose members are the actual consumers. See `Share.stalledMs`. */
   readonly shareStalledMs?: ((nowMs: number) => number) | undefined;
-  /** Monotonic time at which the consumer has last reported that it reads. */
-  readonly reading?: { readonly atMs: number };
+  readonly reading?: ReadingReport;
   readonly info: PeerInfo;
   /** Whether the consumer is on the node of the producer. */
   readonly isLocal?: boolean;
@@ -167,9 +167,8 @@ export class Subscriber implements LimitedSender {
     return this.#options.shareStalledMs?.(nowMs) ?? ownMs;
   }
 
-  /** Time in ms since the consumer has reported that it reads from its full buffer. */
-  unreportedMs(nowMs: number): number {
-    return nowMs - (this.#options.reading?.atMs ?? Number.NEGATIVE_INFINITY);
+  get reading(): ReadingReport {
+    return this.#options.reading ?? { atMs: Number.NEGATIVE_INFINITY, stages: 0 };
   }
 
   view(): ChannelView {
@@ -257,7 +256,8 @@ export class Subscriber implements LimitedSender {
     await this.idle(options);
     if (this.link.end !== undefined) return;
     const sentTo = this.#sentTo;
-    await this.link.flushed(options).catch((error) => {
+    // Otherwise the last frame, and the end of the stream, could wait longer for a slow consumer than `close` does.
+    await this.link.flushed({ ...options, untilDrained: true }).catch((error) => {
       if (this.link.end === undefined) throw error;
     });
     this.#flushedTo = sentTo;

@@ -22,7 +22,7 @@ import { ApplyBacklog } from './backlog.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
-import { BYTES_PER_TURN, nextRun, weightOf } from './runs.ts';
+import { BYTES_PER_TURN, isSnapshotRequest, nextRun, weightOf } from './runs.ts';
 import { SendPacer, type SendPacerOptions } from './send-pacer.ts';
 
 export interface ReplicaOptions extends SendPacerOptions {
@@ -86,6 +86,8 @@ export class Replica {
   #appliedWeight = 0;
   /** Number of entries that this replica has applied. */
   appliedEntries = 0;
+  /** Index of the last applied request for a snapshot. */
+  requestedIndex = 0;
   /** Monotonic time since which each entry has needed several slices. */
   #slowSinceMs: number | undefined;
 
@@ -328,11 +330,7 @@ export class Replica {
     applier.apply(entries, () => runtime.now() - beganAtMs >= sliceMs);
     this.#slowSinceMs = isResumed || applier.isMidEntry ? (this.#slowSinceMs ?? beganAtMs) : undefined;
     const count = applier.applied.index - this.#applied;
-    for (const entry of this.#unapplied.splice(0, count)) {
-      this.#appliedBytes += entry.data.length;
-      this.#appliedWeight += weightOf(entry);
-    }
-    this.appliedEntries += count;
+    this.#count(this.#unapplied.splice(0, count));
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
     // The observer may take a snapshot.
@@ -342,6 +340,15 @@ export class Replica {
     // The core may now return entries that it held back until these were applied.
     if (this.#unapplied.length > 0) this.#yield();
     this.poke();
+  }
+
+  #count(applied: readonly Entry[]): void {
+    for (const entry of applied) {
+      this.#appliedBytes += entry.data.length;
+      this.#appliedWeight += weightOf(entry);
+      if (isSnapshotRequest(entry)) this.requestedIndex = entry.index;
+    }
+    this.appliedEntries += applied.length;
   }
 
   /** Returns the entries to apply in one run. */

@@ -15,13 +15,19 @@ const ENTRIES_PER_TURN = 512;
  * the cost of joining a rarely written group would grow with the number of earlier members.
  */
 const CONFIGURATION_BYTES = 64 * 1024;
-/** Size with which an entry counts that skips no numbers of commands. A leader requests a snapshot of a small state with it, see `LongLog`. */
+/** Size with which a request for a snapshot counts. It makes that of a small state due at once. */
 const REQUEST_BYTES = 16 * 1024 ** 2;
 
+/** Whether an entry skips no numbers of commands. A leader requests a snapshot with it, see `LongLog`. */
+export function isSnapshotRequest({ data }: Entry): boolean {
+  return isSkip(data) && data[1] === 0;
+}
+
 /** Returns the size with which an entry counts towards the next snapshot, in bytes. */
-export function weightOf({ kind, data }: Entry): number {
+export function weightOf(entry: Entry): number {
+  const { kind, data } = entry;
   if (kind === 'configuration') return Math.max(CONFIGURATION_BYTES, data.length);
-  return isSkip(data) && data[1] === 0 ? REQUEST_BYTES : data.length;
+  return isSnapshotRequest(entry) ? REQUEST_BYTES : data.length;
 }
 
 interface RunLimits {

@@ -18,6 +18,8 @@ interface Run {
   readonly snapshotBytes?: number;
   /** Index of that snapshot. */
   readonly startIndex?: number;
+  /** Index of an entry that requests a snapshot. */
+  readonly requestedAt?: number;
   readonly snapshotEvery?: number;
   readonly captureSteps?: number;
   /** Whether the member closes as soon as it has applied the last entry. */
@@ -34,6 +36,7 @@ async function snapshotsOf({
   stateBytes,
   snapshotBytes = stateBytes,
   startIndex = 0,
+  requestedAt,
   snapshotEvery = 10_000,
   captureSteps = 0,
   closesAtOnce = false,
@@ -44,6 +47,10 @@ async function snapshotsOf({
   const replica = {
     appliedBytes: 0,
     appliedWeight: 0,
+    appliedEntries: 0,
+    applied: startIndex,
+    requestedIndex: 0,
+    status: { role: 'follower' },
     isOver: false,
     snapshotAt: (index: LogIndex) => ({ index, term, configuration: { voters: [], learners: [] } }),
     compacted: (upTo: LogIndex) => taken.push({ removed: upTo }),
@@ -76,7 +83,10 @@ async function snapshotsOf({
     if (index <= startIndex) continue;
     applier.applied.index = index;
     replica.appliedBytes += entryBytes;
-    replica.appliedWeight += entryWeight;
+    replica.appliedWeight += index === requestedAt ? 16 * MIB : entryWeight;
+    replica.appliedEntries++;
+    replica.applied = index;
+    if (index === requestedAt) replica.requestedIndex = index;
     snapshots.applied(index as LogIndex);
     if (snapshots.lastIndex === index) taken.push(index);
     if (index < entries || !closesAtOnce) await snapshots.idle();
@@ -99,6 +109,14 @@ it('takes a snapshot after 16 MiB of entries, and removes those before the previ
 it('removes the entries from before a restart, whose size is unknown, with the first snapshot after changes of members', async () => {
   const restarted = { entries: 21, startIndex: 5, entryBytes: 1, entryWeight: MIB, stateBytes: 1 };
   expect(await snapshotsOf(restarted)).toEqual([21, { removed: 5 }]);
+});
+
+it.each([
+  ['keeps small', 2_000, [21]],
+  ['removes large', MIB, [21, { removed: 5 }]],
+])('%s entries from before a restart at a requested snapshot', async (_, entryBytes, expected) => {
+  const restarted = { entries: 21, startIndex: 15, requestedAt: 21, entryBytes, stateBytes: 1 };
+  expect(await snapshotsOf(restarted)).toEqual(expected);
 });
 
 it('removes old entries although the member closes while it writes the snapshot', async () => {

@@ -180,7 +180,16 @@ export class Snapshots {
   #beforeLargeEntries(): number {
     const latestBytes = this.#options.replica.appliedBytes - LOG_BYTES * this.#factor;
     const earlier = [...this.#recent, { index: this.#lastIndex, appliedBytes: this.#appliedBytes }];
-    return earlier.findLast(({ appliedBytes }) => appliedBytes <= latestBytes)?.index ?? this.#openedIndex;
+    return (
+      earlier.findLast(({ appliedBytes }) => appliedBytes <= latestBytes)?.index ?? this.#unneededOfRestart
+    );
+  }
+
+  /** The size of the entries from before a restart is unknown. At an early snapshot, they count with the average size of the later ones. */
+  get #unneededOfRestart(): number {
+    const { requestedIndex, appliedBytes, appliedEntries, applied } = this.#options.replica;
+    if (requestedIndex <= this.#lastIndex) return this.#openedIndex;
+    return Math.min(this.#openedIndex, applied - Math.ceil((LOG_BYTES * appliedEntries) / appliedBytes));
   }
 
   /** Returns how fast to write the snapshot that follows the one at `previous`, and when to give it up. */

@@ -6,10 +6,7 @@ const BLOCK_MS = 20;
 const BLOCK_ROUND_TRIPS = 4;
 /** The extended time for a block, in multiples of the shortest one, and its limit in ms. */
 const EXTENSION_FACTOR = 2.5;
-const EXTENDED_MS_MAX = 2_500;
-/** A lower limit for the first blocks of a member, in ms. A few long tasks should go to all members in turn. */
-const FIRST_EXTENDED_MS_MAX = 250;
-const FIRST_BLOCKS = 8;
+const EXTENDED_MS_MAX = 250;
 /** A larger block pays if each of its datums takes less than this part of the shortest time. */
 const DATUM_TIME_RATIO_MAX = 0.75;
 /** Limits for the number of blocks after which an extension that did not pay is tried again. */
@@ -26,7 +23,6 @@ export class BatchSize {
   count = 1;
   /** Shortest time for a block since the last one with a single datum, in ms. */
   #shortestMs = 0;
-  #blocks = 0;
   #isExtended = false;
   #backoffBlocks = BACKOFF_BLOCKS_MIN;
   #blocksUntilExtension = 0;
@@ -37,8 +33,7 @@ export class BatchSize {
     if (this.#isExtended && datums > 1) this.#assessExtension(workMs / datums);
     this.#shortestMs = datums === 1 ? workMs : Math.min(this.#shortestMs, workMs);
     const usualMs = Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs);
-    const limitMs = ++this.#blocks < FIRST_BLOCKS ? FIRST_EXTENDED_MS_MAX : EXTENDED_MS_MAX;
-    const extendedMs = Math.min(EXTENSION_FACTOR * this.#shortestMs, limitMs);
+    const extendedMs = Math.min(EXTENSION_FACTOR * this.#shortestMs, EXTENDED_MS_MAX);
     this.#isExtended = this.#blocksUntilExtension-- <= 0 && extendedMs > usualMs;
     const fitting = Math.floor((datums * (this.#isExtended ? extendedMs : usualMs)) / workMs);
     this.count = Math.max(1, Math.min(fitting, 2 * this.count, BATCH_MAX));

@@ -56,8 +56,8 @@ export abstract class CallSide implements LinkCall {
   #unreadBytes = 0;
   /** Size of the messages that were read and that the other side does not know about yet. */
   #readBytes = 0;
-  /** Monotonic time at which a message was first read while the other side had no credit. Undefined after each credit. */
-  #starvedSinceMs: number | undefined;
+  /** Monotonic time of the last credit that this side has sent. */
+  #creditedAtMs = Number.NEGATIVE_INFINITY;
   #isOver = false;
   readonly #isRepeatable: boolean;
   #wake: (() => void) | undefined;
@@ -194,7 +194,7 @@ export abstract class CallSide implements LinkCall {
   /** Returns a frame that allows the other side to send more, if it has used much of its credit. */
   protected nextCredit(): Uint8Array | undefined {
     if (!this.#isCreditDue()) return undefined;
-    this.#starvedSinceMs = undefined;
+    this.#creditedAtMs = this.multiplexer.runtime.now();
     const bytes = this.#readBytes;
     this.#readBytes = 0;
     return encodeCredit(this.id, bytes);
@@ -214,9 +214,7 @@ export abstract class CallSide implements LinkCall {
   #isCreditDue(): boolean {
     if (this.#readBytes >= CREDIT_BYTES_MIN) return true;
     if (this.#readBytes === 0 || this.#unreadBytes + this.#readBytes < WINDOW_BYTES) return false;
-    const nowMs = this.multiplexer.runtime.now();
-    this.#starvedSinceMs ??= nowMs;
-    return nowMs - this.#starvedSinceMs >= SLOW_CREDIT_MS;
+    return this.multiplexer.runtime.now() - this.#creditedAtMs >= SLOW_CREDIT_MS;
   }
 
   receive({ kind, body }: Frame): void {

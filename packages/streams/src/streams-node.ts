@@ -154,7 +154,7 @@ export class StreamsNode extends Closable implements Streams {
           metrics: consumerMetrics(transport.metrics, definition.name),
           open: (peer, wait) => this.#links.open(peer, wait),
           introductions: this.#introductions,
-          stagesToReader: () => this.#downstream.stagesToReader(),
+          stagesToReader: () => this.#downstream.stagesToReader(definition.id),
           ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
           isNodeClosing: () => this.isClosing || this.#options.closing?.aborted === true,
           onClosing: () => this.#removeConsumer(consumer as ConsumerNode<unknown>),

@@ -304,6 +304,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       introductions,
       discovery,
       stagesToReader,
+      readsBatches: () => this.readsBatches,
       readCount: () => this.counts.datums + this.counts.gaps,
       onChange: (changed) => this.#onChange(changed),
     });

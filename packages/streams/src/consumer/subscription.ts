@@ -61,6 +61,7 @@ export interface SubscriptionOptions {
   readonly discovery: Discovery;
   /** Returns the number of records that the application has read, from all producers. */
   readonly readCount: () => number;
+  readonly readsBatches: () => boolean;
   /** See `Downstream.stagesToReader`. */
   readonly stagesToReader: () => number | undefined;
   /** Called when `state` has changed. */
@@ -326,8 +327,9 @@ export class Subscription {
   }
 
   #report({ processed: count, invalid }: SharedBlock): void {
+    const readsBatches = this.#options.readsBatches();
     // If the link has ended, the producer gives the data to another consumer.
-    this.#link?.sendEncoded(encodeProcessed({ count, invalid })).catch(() => {});
+    this.#link?.sendEncoded(encodeProcessed({ count, invalid, readsBatches })).catch(() => {});
   }
 
   #taken({ next, count, dataBytes }: Block): void {

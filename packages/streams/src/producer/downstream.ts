@@ -1,4 +1,4 @@
-import type { Runtime } from '@mosaik/primitives';
+import type { Runtime, StreamId } from '@mosaik/primitives';
 
 /** Maximum number of stages between a consumer and an application that reads. Stages that wait for each other in a cycle soon exceed it. */
 const STAGES_MAX = 16;
@@ -16,23 +16,30 @@ export interface HeldProducer {
  * can wait in one `send` for minutes. The consumers of the node pass on that the data still moves. Otherwise their producers would disconnect them.
  */
 export class Downstream {
-  readonly held: Set<HeldProducer> = new Set();
+  /** The waiting producers, with their streams. */
+  readonly held: Map<HeldProducer, StreamId> = new Map();
   readonly #runtime: Runtime;
-  #stages = 0;
+  /** Sorted by the number of stages, which includes this node. */
+  #waits: readonly (readonly [stream: StreamId, stages: number])[] = [];
   #untilMs = Number.NEGATIVE_INFINITY;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
-  /** Returns the number of stages, including this node, up to an application that reads. Undefined if no sender waits for one. */
-  stagesToReader(): number | undefined {
+  /**
+   * Returns the number of stages, including this node, up to an application that reads. Undefined if no sender waits for one.
+   *
+   * @param consumed The stream of the consumer that asks. Its producer on this node may wait for this very consumer.
+   */
+  stagesToReader(consumed: StreamId): number | undefined {
     const nowMs = this.#runtime.now();
     if (nowMs >= this.#untilMs) {
       this.#untilMs = nowMs + REUSE_MS;
-      this.#stages =
-        1 + this.held.values().reduce((least, one) => Math.min(least, one.stagesToReader(nowMs)), Infinity);
+      this.#waits = Array.from(this.held, ([one, stream]) => [stream, 1 + one.stagesToReader(nowMs)] as const)
+        .filter(([, stages]) => stages <= STAGES_MAX)
+        .sort((a, b) => a[1] - b[1]);
     }
-    return this.#stages <= STAGES_MAX ? this.#stages : undefined;
+    return this.#waits.find(([stream]) => stream !== consumed)?.[1];
   }
 }

@@ -7,6 +7,7 @@ import {
   requireWaitOptions,
   type Scope,
   SingleFlight,
+  type StreamId,
   throwIfAborted,
   type WaitOptions,
   withTimeout,
@@ -44,6 +45,7 @@ export interface SharedByProducers {
 }
 
 interface FanoutOptions extends SharedByProducers {
+  readonly stream: StreamId;
   readonly scope: Scope;
   readonly disconnectLagging: boolean;
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
@@ -316,10 +318,7 @@ export class Fanout {
     this.seal();
     if (this.#journalWriter !== undefined) await abortable(this.#journalWriter.settled(), FLUSHING, options);
     throwIfAborted(options.signal, FLUSHING);
-    const flush = (signal: AbortSignal | undefined): Promise<unknown> => {
-      const unflushed = [...this.#channels].filter(({ isFlushed }) => !isFlushed);
-      return Promise.all(unflushed.map((channel) => channel.flushed({ signal })));
-    };
+    const flush = (signal: AbortSignal | undefined): Promise<unknown> => this.#backpressure.flushed(signal);
     // Sharing a wait takes as long as flushing a few consumers.
     if (this.#channels.size <= UNSHARED_FLUSH_MAX) return void (await flush(options.signal));
     this.#flushes ??= new SingleFlight(() => FLUSHING);

@@ -225,6 +225,7 @@ export class ProducerNode<In> {
 
   #newFanout(journal: Journal | undefined): Fanout {
     return new Fanout({
+      stream: this.definition.id,
       seals: this.#options.seals,
       backlog: this.#options.backlog,
       downstream: this.#options.downstream,

@@ -102,6 +102,8 @@ export abstract class Reader<
   readonly #time = { ms: 0 };
   #readsClockAt = CLOCK_EVERY_MIN;
   #clockEvery = CLOCK_EVERY_MIN;
+  /** Whether the application reads several datums at once. */
+  protected readsBatches = false;
 
   constructor(options: ReaderOptions<Out, Place, Gap, Mark>) {
     super();
@@ -129,6 +131,7 @@ export abstract class Reader<
   ): AsyncIterableIterator<Out[], void, void> {
     const { maxDatums = BATCH_MAX } = options;
     requireKnownOptions(options, { maxDatums, signal: true });
+    this.readsBatches = maxDatums > 1;
     return this.iterate<Out[]>(async (own) => {
       const first = await this.next(own);
       if (first.done === true) return DONE;

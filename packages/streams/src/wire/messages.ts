@@ -86,11 +86,16 @@ export interface Processed {
   readonly count: number;
   /** The places in the block of those that it could not read. */
   readonly invalid: readonly number[];
+  /** Whether its application reads batches, so that a larger block may take hardly longer. */
+  readonly readsBatches: boolean;
 }
 
-export function encodeProcessed({ count, invalid }: Processed): Uint8Array {
+export function encodeProcessed({ count, invalid, readsBatches }: Processed): Uint8Array {
   const flags = invalid.reduce((sum, place) => sum | (1n << BigInt(place)), 0n);
-  return withKind(Kind.Processed, flags === 0n ? [count] : [count, flags.toString(16)]);
+  return withKind(
+    Kind.Processed,
+    flags === 0n && !readsBatches ? [count] : [count, flags.toString(16), readsBatches],
+  );
 }
 
 /** Encodes that no consumer of a share will process a datum. */
@@ -150,11 +155,12 @@ export function decodeFinished(message: Uint8Array): Finished {
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeProcessed(message: Uint8Array): Processed {
-  const [count, digits = '0'] = bodyOf(message, Kind.Processed, SMALL_LIMITS);
+  const [count, digits = '0', readsBatches] = bodyOf(message, Kind.Processed, SMALL_LIMITS);
   if (typeof digits !== 'string' || !/^[\da-f]+$/.test(digits))
     throw new DecodeError('malformed', 'not flags');
   const flags = [...BigInt(`0x${digits}`).toString(2)].reverse();
-  return { count: readInteger(count), invalid: flags.flatMap((flag, place) => (flag === '1' ? place : [])) };
+  const invalid = flags.flatMap((flag, place) => (flag === '1' ? place : []));
+  return { count: readInteger(count), invalid, readsBatches: readsBatches === true };
 }
 
 /** @throws {DecodeError} when the message is malformed. */

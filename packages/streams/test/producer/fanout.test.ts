@@ -1,6 +1,7 @@
 import { createScope, type PeerId, type Scope, streamId, systemRuntime, yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
 import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
+import { stream } from '../../src/definition.ts';
 import { Downstream } from '../../src/producer/downstream.ts';
 import { Fanout } from '../../src/producer/fanout.ts';
 import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
@@ -28,6 +29,7 @@ function createFanout(
   return new Fanout({
     scope,
     seals,
+    stream: stream('numbers').id,
     backlog: { bytes: 0 },
     downstream: new Downstream(scope.runtime),
     sends: new SendBudget(scope.runtime),

@@ -9,7 +9,10 @@ const Cleaned = stream<Row>('cleaned');
 const TEXT = 'x'.repeat(1_000);
 
 /** Starts a saturated source, a stage that forwards its data, and a sink that reads 20 datums per second. */
-async function startPipeline(world: World, { maxDatums = 1, sink = {} as ConsumerOptions<Row> }) {
+async function startPipeline(
+  world: World,
+  { maxDatums = 1, flushes = false, sink = {} as ConsumerOptions<Row> },
+) {
   const nodes = await startNodes(world, 'source', 'stage', 'sink');
   const [source, stage] = [nodes.source.streams.producer(Raw), nodes.stage.streams.producer(Cleaned)];
   const [raw, cleaned] = [nodes.stage.streams.consumer(Raw), nodes.sink.streams.consumer(Cleaned, sink)];
@@ -21,6 +24,7 @@ async function startPipeline(world: World, { maxDatums = 1, sink = {} as Consume
     for await (const rows of raw.batches({ maxDatums })) {
       if (!state.isForwarding) await world.sleep(600_000);
       await (maxDatums === 1 ? stage.send(rows[0] as Row) : stage.sendMany(rows));
+      if (flushes) await stage.flushed();
     }
   };
   const consume = async (): Promise<void> => {
@@ -34,7 +38,7 @@ async function startPipeline(world: World, { maxDatums = 1, sink = {} as Consume
 }
 
 describe('a stage that forwards a stream to a slow sink', { tags: 'slow' }, () => {
-  it.each([{}, { maxDatums: 256 }, { sink: { share: 'sinks' } }])(
+  it.each([{}, { maxDatums: 256 }, { flushes: true }, { sink: { share: 'sinks' } }])(
     'stays connected to its source, with %j',
     async (options) => {
       await inWorld({ seed: 1 }, async (world) => {

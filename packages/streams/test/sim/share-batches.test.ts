@@ -41,10 +41,23 @@ describe('a consumer of a share with a backlog', () => {
     for (const { length } of batches) expect(length * 50).toBeLessThanOrEqual(250);
   });
 
-  it('receives single datums of 200 ms each, apart from rare trials of two after the first eight', async () => {
+  it('receives single datums of 200 ms each, apart from rare trials of two', async () => {
     const sizes = (await batchesOf(range(0, 300), (count) => count * 200)).map(({ length }) => length);
-    expect(sizes.slice(0, 8)).toEqual(Array(8).fill(1));
     expect(sizes.filter((size) => size > 1)).toEqual([2, 2, 2]);
+  });
+
+  it('gets single datums of 200 ms each if it does not read batches', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      const Tasks = stream<number>('tasks');
+      const consumer = node.streams.consumer(Tasks, { share: 'workers' });
+      await node.streams.producer(Tasks).sendMany(range(0, 30));
+      for (let count = 0; count < 30; count++) {
+        await consumer.receive();
+        expect(consumer.stats.unread).toBe(0);
+        await world.sleep(200);
+      }
+    });
   });
 
   it('receives only single datums if each takes 2 s', async () => {

@@ -7,6 +7,8 @@ const BLOCK_ROUND_TRIPS = 4;
 /** The extended time for a block, in multiples of the shortest one, and its limit in ms. */
 const EXTENSION_FACTOR = 2.5;
 const EXTENDED_MS_MAX = 250;
+/** That limit for a member that reads batches. One write to a database may take a second. */
+const BATCH_MS_MAX = 2_500;
 /** A larger block pays if each of its datums takes less than this part of the shortest time. */
 const DATUM_TIME_RATIO_MAX = 0.75;
 /** Limits for the number of blocks after which an extension that did not pay is tried again. */
@@ -21,8 +23,11 @@ const BACKOFF_BLOCKS_MAX = 256;
  */
 export class BatchSize {
   count = 1;
+  readsBatches = false;
   /** Shortest time for a block since the last one with a single datum, in ms. */
   #shortestMs = 0;
+  /** Time for the previous block if it had a single datum, in ms. Otherwise infinite. */
+  #singleMs = Number.POSITIVE_INFINITY;
   #isExtended = false;
   #backoffBlocks = BACKOFF_BLOCKS_MIN;
   #blocksUntilExtension = 0;
@@ -33,7 +38,11 @@ export class BatchSize {
     if (this.#isExtended && datums > 1) this.#assessExtension(workMs / datums);
     this.#shortestMs = datums === 1 ? workMs : Math.min(this.#shortestMs, workMs);
     const usualMs = Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs);
-    const extendedMs = Math.min(EXTENSION_FACTOR * this.#shortestMs, EXTENDED_MS_MAX);
+    // One slow datum may be an exception, such as the first one of a new consumer.
+    const isTypical = datums > 1 || Math.abs(workMs - this.#singleMs) < workMs / 2;
+    this.#singleMs = datums === 1 ? workMs : Number.POSITIVE_INFINITY;
+    const limitMs = this.readsBatches && isTypical ? BATCH_MS_MAX : EXTENDED_MS_MAX;
+    const extendedMs = Math.min(EXTENSION_FACTOR * this.#shortestMs, limitMs);
     this.#isExtended = this.#blocksUntilExtension-- <= 0 && extendedMs > usualMs;
     const fitting = Math.floor((datums * (this.#isExtended ? extendedMs : usualMs)) / workMs);
     this.count = Math.max(1, Math.min(fitting, 2 * this.count, BATCH_MAX));

@@ -76,7 +76,8 @@ export class ShareMember {
   }
 
   /** Call this when the consumer has processed a number of datums. */
-  processed(count: number): void {
+  processed(count: number, readsBatches: boolean): void {
+    this.#batch.readsBatches = readsBatches;
     this.#unread = this.#unread.slice(count);
     if (this.#unread.length > 0) return;
     this.#unreadBytes = 0;

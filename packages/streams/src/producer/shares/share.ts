@@ -316,13 +316,13 @@ export class Share {
   }
 
   #onProcessed(member: ShareMember, message: Uint8Array): void {
-    const { count, invalid } = decodeProcessed(message);
+    const { count, invalid, readsBatches } = decodeProcessed(message);
     if (count > member.unread.length) throw new DecodeError('malformed', 'more data processed than sent');
     if (invalid.length > 0) {
       const rejected = member.unread.filter((_, place) => place < count && invalid.includes(place));
       this.#rejected.add(rejected, member, [...this.members]);
     }
-    member.processed(count);
+    member.processed(count, readsBatches);
     if (member.unread.length === 0 && !this.#idle.includes(member)) this.#idle.push(member);
   }
 

@@ -1,4 +1,4 @@
-import type { Runtime, Scope, Timer } from '@mosaik/primitives';
+import type { Runtime, Scope, StreamId, Timer } from '@mosaik/primitives';
 import type { Downstream, HeldProducer } from '../downstream.ts';
 import type { Subscriber } from './subscriber.ts';
 import { BURST_MS, type TimeAccount } from './time-account.ts';
@@ -25,6 +25,7 @@ interface BackpressureOptions {
   readonly channels: ReadonlySet<Subscriber>;
   readonly disconnectLagging: boolean;
   readonly hasJournal: boolean;
+  readonly stream: StreamId;
   readonly downstream: Downstream;
   readonly drop: (channel: Subscriber) => void;
 }
@@ -74,11 +75,19 @@ export class Backpressure implements HeldProducer {
   }
 
   stagesToReader(nowMs: number): number {
-    const stagesOf = (channel: Subscriber): number => {
-      if (channel.isShare) return channel.stalledMs(nowMs) < SHARE_STALL_MS ? 0 : Infinity;
-      return nowMs - channel.reading.atMs < STALL_MS ? channel.reading.stages : Infinity;
-    };
-    return this.#full.values().reduce((least, channel) => Math.min(least, stagesOf(channel)), Infinity);
+    return stagesThrough(this.#full, nowMs);
+  }
+
+  /** Flushes all queues. A loop that waits for that counts like one that waits for room. */
+  flushed(signal: AbortSignal | undefined): Promise<unknown> {
+    const { channels, downstream } = this.#options;
+    const unflushed = [...channels].filter(({ isFlushed }) => !isFlushed);
+    const flush: HeldProducer = { stagesToReader: (nowMs) => stagesThrough(unflushed, nowMs) };
+    const flushed = Promise.all(unflushed.map((channel) => channel.flushed({ signal })));
+    const release = (): void => void downstream.held.delete(flush);
+    downstream.held.set(flush, this.#options.stream);
+    flushed.then(release, release);
+    return flushed;
   }
 
   /** Whether a queue is full. Only then do starving consumers matter. */
@@ -134,7 +143,7 @@ export class Backpressure implements HeldProducer {
     const charged = new Set(slow.map(({ account }) => account.waiting));
     for (const { account } of all) account.waiting.setWaiting(charged.has(account.waiting), nowMs);
     this.#watch(full, { isHeld, delaysOthers, nowMs });
-    if (isHeld && this.#isWanted) downstream.held.add(this);
+    if (isHeld && this.#isWanted) downstream.held.set(this, this.#options.stream);
     else downstream.held.delete(this);
     if (isHeld === this.#isHeld) return;
     this.#isHeld = isHeld;
@@ -198,6 +207,16 @@ function busyPeers(full: readonly Subscriber[], nowMs: number): ReadonlySet<Time
     (channel) => channel.stalledMs(nowMs) < (channel.isShare ? SHARE_STALL_MS : BURST_MS),
   );
   return new Set(moving.map(({ account }) => account.waiting));
+}
+
+/** See {@link HeldProducer.stagesToReader}. */
+function stagesThrough(channels: Iterable<Subscriber>, nowMs: number): number {
+  const stagesOf = (channel: Subscriber): number => {
+    if (channel.isFlushed) return Infinity;
+    if (channel.isShare) return channel.stalledMs(nowMs) < SHARE_STALL_MS ? 0 : Infinity;
+    return nowMs - channel.reading.atMs < STALL_MS ? channel.reading.stages : Infinity;
+  };
+  return Array.from(channels, stagesOf).reduce((least, stages) => Math.min(least, stages), Infinity);
 }
 
 /** Result of one assessment. */

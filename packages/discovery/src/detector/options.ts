@@ -60,7 +60,8 @@ export function nackAfterMs(options: Pick<DetectorOptions, 'probeTimeoutMs'>): n
  *     + probeTimeoutMs       indirect probes
  *     + suspicionMs          time to refute the suspicion
  *
- * The time for spreading the rumour comes on top. With a health score h > 0, all terms except the first are multiplied by min(h + 1, 4).
+ * The two probes together last for at least 1.5 round trips to the peer. The time for spreading the rumour comes on top.
+ * With a health score h > 0, all terms except the first are multiplied by min(h + 1, 4).
  * When only the process ends, its connections break and new ones are refused. It is then declared dead after `lostSuspicionMs` and a few
  * round trips.
  */

@@ -18,9 +18,9 @@ const CONFIGURATION_BYTES = 64 * 1024;
 /** Size with which a request for a snapshot counts. It makes that of a small state due at once. */
 const REQUEST_BYTES = 16 * 1024 ** 2;
 
-/** Whether an entry skips no numbers of commands. A leader requests a snapshot with it, see `LongLog`. */
-export function isSnapshotRequest({ data }: Entry): boolean {
-  return isSkip(data) && data[1] === 0;
+/** Whether an entry is a request for a snapshot, see `LongLog`. It is a skip of zero commands, which has no effect on older members. */
+export function isSnapshotRequest({ kind, data }: Entry): boolean {
+  return kind === 'command' && isSkip(data) && data[1] === 0;
 }
 
 /** Returns the size with which an entry counts towards the next snapshot, in bytes. */

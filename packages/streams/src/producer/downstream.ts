@@ -1,11 +1,11 @@
-import type { Runtime, StreamId } from '@mosaik/primitives';
+import { InFlightMap, type Runtime, type StreamId } from '@mosaik/primitives';
 
 /** Maximum number of stages between a consumer and an application that reads. Stages that wait for each other in a cycle soon exceed it. */
 const STAGES_MAX = 16;
 /** Time for which an answer is reused, in ms. Thousands of subscriptions may ask in each second. */
 const REUSE_MS = 250;
 
-/** A producer whose senders wait for room. */
+/** A producer whose senders wait for room, or for a flush. */
 export interface HeldProducer {
   /** Returns the number of stages between its slow consumers and an application that reads. Infinite if none is known. */
   stagesToReader(nowMs: number): number;
@@ -16,8 +16,8 @@ export interface HeldProducer {
  * can wait in one `send` for minutes. The consumers of the node pass on that the data still moves. Otherwise their producers would disconnect them.
  */
 export class Downstream {
-  /** The waiting producers, with their streams. */
-  readonly held: Map<HeldProducer, StreamId> = new Map();
+  /** The waiting producers and flushes, with their streams. */
+  readonly held: InFlightMap<HeldProducer, StreamId> = new InFlightMap();
   readonly #runtime: Runtime;
   /** Sorted by the number of stages, which includes this node. */
   #waits: readonly (readonly [stream: StreamId, stages: number])[] = [];

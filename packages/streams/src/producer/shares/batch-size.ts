@@ -7,7 +7,7 @@ const BLOCK_ROUND_TRIPS = 4;
 /** The extended time for a block, in multiples of the shortest one, and its limit in ms. */
 const EXTENSION_FACTOR = 2.5;
 const EXTENDED_MS_MAX = 250;
-/** That limit for a member that reads batches. One write to a database may take a second. */
+/** Limit of the extended time for a member that reads batches, in ms. One write to a database may take a second. */
 const BATCH_MS_MAX = 2_500;
 /** A larger block pays if each of its datums takes less than this part of the shortest time. */
 const DATUM_TIME_RATIO_MAX = 0.75;

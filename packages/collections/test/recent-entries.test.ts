@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { collectGarbage } from '@mosaik/testing/memory';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { CACHES_BYTES_MAX } from '../src/state/cache-account.ts';

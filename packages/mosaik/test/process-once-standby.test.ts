@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { ReplayFrom } from '@mosaik/store';
 import { createWorld, type World } from '@mosaik/testing';
 import { expect, it } from 'vitest';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { encodeCanonical, systemRuntime } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
@@ -101,7 +103,7 @@ describe('a large state', () => {
     );
   });
 
-  it('is restored from its pieces exactly', { tags: 'slow' }, async () => {
+  it('is restored from its pieces exactly', async () => {
     const value = fc.anything({
       withMap: true,
       withSet: true,

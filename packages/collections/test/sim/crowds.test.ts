@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { yieldNow } from '@mosaik/primitives';
 import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
@@ -106,29 +108,25 @@ it('many subscribers of a map receive their changes over several turns of the ev
     expect(turns.max).toBeLessThanOrEqual(2 * 2_048);
   }));
 
-it(
-  'many subscribers that are far behind catch up over several turns, and lose no changes',
-  { tags: 'slow' },
-  () =>
-    onNode(async ({ collections, host }) => {
-      const counters = await collections.open(Counters);
-      const turns = countPerTurn(host.runtime);
-      const readers = times(40, async () => {
-        let received = 0;
-        for await (const { type } of counters.changes()) {
-          turns.count();
-          if (type === 'reset' || ++received === 10_000) break;
-        }
-        return received;
-      });
-      for (let round = 0; round < 5; round++) {
-        await counters.setAll(times(2_000, (index) => [`key ${index}`, round] as const));
-        await yieldNow(host.runtime);
+it('many subscribers that are far behind catch up over several turns, and lose no changes', () =>
+  onNode(async ({ collections, host }) => {
+    const counters = await collections.open(Counters);
+    const turns = countPerTurn(host.runtime);
+    const readers = times(40, async () => {
+      let received = 0;
+      for await (const { type } of counters.changes()) {
+        turns.count();
+        if (type === 'reset' || ++received === 10_000) break;
       }
-      expect(await Promise.all(readers)).toEqual(times(40, () => 10_000));
-      expect(turns.max).toBeLessThanOrEqual(16_384);
-    }),
-);
+      return received;
+    });
+    for (let round = 0; round < 5; round++) {
+      await counters.setAll(times(2_000, (index) => [`key ${index}`, round] as const));
+      await yieldNow(host.runtime);
+    }
+    expect(await Promise.all(readers)).toEqual(times(40, () => 10_000));
+    expect(turns.max).toBeLessThanOrEqual(16_384);
+  }));
 
 it('a subscriber is notified once for all changes of a command, and not for those of other collections', () =>
   onNode(async ({ collections }) => {

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
 import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { map } from '../../src/index.ts';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { expect, it } from 'vitest';
 import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
 

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
@@ -43,15 +45,14 @@ describe('clients that accept no connections', { timeout: 600_000 }, () => {
       }
     }));
 
-  it('do not dial again and again the servers that have too many connections', { tags: 'slow' }, () =>
+  it('do not dial again and again the servers that have too many connections', () =>
     withClients(4, async (world, servers) => {
       let changes = 0;
       for (const { transport } of servers) transport.connections.subscribe(() => changes++);
       await world.sleep(60_000);
       // Each client has a random peer checked twice a minute, for which a server may need a connection.
       expect(changes).toBeLessThan(4 * CLIENTS);
-    }),
-  );
+    }));
 
   it('compare their clock with more than a few others if it differs from one', () =>
     withClients(1, async (world, _servers, clients) => {

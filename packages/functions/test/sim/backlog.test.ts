@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { CallerNode } from '../../src/caller/caller-node.ts';
@@ -8,7 +10,7 @@ import { inWorld, startNodes } from '../support/cluster.ts';
 const Work = fn<number, void>('work');
 const LONG = { timeoutMs: 3_600_000 };
 
-describe('thousands of calls that wait at their caller', { tags: 'slow' }, () => {
+describe('thousands of calls that wait at their caller', () => {
   it('are not checked again for each local handler that a loop adds, and all of them run', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { functions } = (await startNodes(world, 'node')).node;
@@ -56,9 +58,7 @@ describe('thousands of calls that wait at their caller', { tags: 'slow' }, () =>
     });
   });
 
-  it('make a limited number of attempts, and do not delay those of a call with a short timeout', {
-    tags: 'slow',
-  }, async () => {
+  it('make a limited number of attempts, and do not delay those of a call with a short timeout', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');
       const run = vi.fn((ms: number) => world.sleep(ms));

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { World } from '@mosaik/testing';
 import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
@@ -76,7 +78,6 @@ describe('calls that wait for a full handler', () => {
     ['a signal', 1_000, 2_000],
   ])(
     'do not all end by %s under lasting overload, with %d places in the queue and %d ms',
-    { tags: 'slow' },
     (limit, maxQueued, timeoutMs) =>
       inWorld({ seed: 1 }, async (world) => {
         const { caller, handler } = await startNodes(world, 'caller', 'handler');
@@ -95,7 +96,7 @@ describe('calls that wait for a full handler', () => {
       }),
   );
 
-  it('do not keep a call with a short timeout from its own attempts', { tags: 'slow' }, () =>
+  it('do not keep a call with a short timeout from its own attempts', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');
       handler.functions.handler(Busy, () => world.sleep(50), FULL);
@@ -112,8 +113,7 @@ describe('calls that wait for a full handler', () => {
       // They compete with the backlog for each free place.
       expect(succeeded).toBeGreaterThan(2);
       await Promise.all(backlog);
-    }),
-  );
+    }));
 
   it('do not delay a caller that accepts other handlers', () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { PeerId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed, isLongSimulation } from '@mosaik/testing/seeds';
@@ -69,7 +71,6 @@ function movesOnce(seed: number): Promise<void> {
 
 describe('the leader of a group whose members are far apart', () => {
   it('moves once to the region from which the commands come', {
-    tags: 'slow',
     timeout: 600_000,
   }, async () => {
     await eachSeed({ count: 1, long: 200 }, movesOnce);

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
 import { keyValue } from '@mosaik/state-machine';
 import { expect, it, vi } from 'vitest';
@@ -9,28 +11,22 @@ import { inWorld, startBase } from '../support/world.ts';
 /** More than a catalog entry lists in full. */
 const COUNT = 150;
 
-it(
-  'two nodes form each of their groups, also those that their entries do not list in full',
-  { tags: 'slow' },
-  () =>
-    inWorld({ seed: 'many groups' }, async (world) => {
-      const start = async (name: string, bootstrap: string[]): Promise<Groups> =>
-        createGroups(await startBase(world.host(name), bootstrap));
-      const nodes = [await start('n0', []), await start('n1', ['sim://n0'])];
-      const join = (groups: Groups, index: number) =>
-        groups.join({ key: `tenant ${index}`, machine: keyValue<number>() });
-      const indexes = Array.from({ length: COUNT }, (_, index) => index);
-      const joined = await Promise.all(
-        nodes.flatMap((groups) => indexes.map((index) => join(groups, index))),
-      );
-      const haveFormed = (): boolean =>
-        joined.every(({ stats }) => stats.isResting && stats.voters.length + stats.learners.length === 2);
-      for (let seconds = 0; !haveFormed(); seconds++) {
-        expect(seconds).toBeLessThan(60);
-        await world.sleep(1_000);
-      }
-    }),
-);
+it('two nodes form each of their groups, also those that their entries do not list in full', () =>
+  inWorld({ seed: 'many groups' }, async (world) => {
+    const start = async (name: string, bootstrap: string[]): Promise<Groups> =>
+      createGroups(await startBase(world.host(name), bootstrap));
+    const nodes = [await start('n0', []), await start('n1', ['sim://n0'])];
+    const join = (groups: Groups, index: number) =>
+      groups.join({ key: `tenant ${index}`, machine: keyValue<number>() });
+    const indexes = Array.from({ length: COUNT }, (_, index) => index);
+    const joined = await Promise.all(nodes.flatMap((groups) => indexes.map((index) => join(groups, index))));
+    const haveFormed = (): boolean =>
+      joined.every(({ stats }) => stats.isResting && stats.voters.length + stats.learners.length === 2);
+    for (let seconds = 0; !haveFormed(); seconds++) {
+      expect(seconds).toBeLessThan(60);
+      await world.sleep(1_000);
+    }
+  }));
 
 it('a node leaves many groups over several turns, and rejects calls of all groups once it closes', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { simulated } from '@mosaik/raft-log/simulated';
 import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type World } from '@mosaik/testing';

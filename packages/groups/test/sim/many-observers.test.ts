@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { Message } from '@mosaik/raft';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type World } from '@mosaik/testing';
@@ -62,32 +64,26 @@ it('an observer of a large group connects to few other observers, and follows a 
     await last.group.execute({ put: 'colour', value: 1 });
   }));
 
-it('a strong query sends no heartbeat to other observers', { tags: 'slow' }, () =>
+it('a strong query sends no heartbeat to other observers', () =>
   inLargeGroup(async (_, { observers, last, countOf }) => {
     for (let count = 0; count < 50; count++) await last.group.query({ get: 'first' }, 'strong');
     expect(countOf('heartbeat', observers[0] as Node)).toBeLessThanOrEqual(1);
-  }),
-);
+  }));
 
-it('observers of a large group receive a single command at once, in one message', { tags: 'slow' }, () =>
+it('observers of a large group receive a single command at once, in one message', () =>
   inLargeGroup(async (world, { leader, observers, last, countOf }) => {
     await leader.group.execute({ put: 'colour', value: 1 });
     await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
     expect(countOf('append', last)).toBe(1);
-  }),
-);
+  }));
 
-it(
-  'observers of a large group receive frequent commands in batches, and rest afterwards',
-  { tags: 'slow' },
-  () =>
-    inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
-      for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
-      await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
-      expect(countOf('append', last)).toBeLessThan(20);
-      await untilResting();
-    }),
-);
+it('observers of a large group receive frequent commands in batches, and rest afterwards', () =>
+  inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
+    for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
+    await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
+    expect(countOf('append', last)).toBeLessThan(20);
+    await untilResting();
+  }));
 
 it('an observer of a small group receives each of many commands at once', () =>
   withObservers(1, async (world, { leader, last }) => {
@@ -112,7 +108,7 @@ it('an observer of a small group receives batches while it is behind, and rests 
     await untilResting();
   }));
 
-it('the commands and strong queries of observers do not wait for batches', { tags: 'slow' }, () =>
+it('the commands and strong queries of observers do not wait for batches', () =>
   inLargeGroup(async (world, { observers, last }) => {
     const reader = observers[0] as Node;
     const startMs = world.now;
@@ -122,12 +118,10 @@ it('the commands and strong queries of observers do not wait for batches', { tag
       expect(result.entries[0]?.value).toBe(value);
     }
     expect((world.now - startMs) / 50).toBeLessThan(2);
-  }),
-);
+  }));
 
 it.for([{ snapshotEvery: 50, retainEntries: 0 }, { retainBytes: 1 }])(
   'observers receive their batch before the leader drops it because of %o',
-  { tags: 'slow' },
   (consensus) =>
     inWorld({ seed: 1, network: { latencyMs: 0.2, jitterMs: 0 } }, async (world) => {
       const { leader, last, countOf, untilResting } = await observedGroup(world, OBSERVERS, consensus);
@@ -137,19 +131,15 @@ it.for([{ snapshotEvery: 50, retainEntries: 0 }, { retainBytes: 1 }])(
     }),
 );
 
-it(
-  'an observer that joins after all voters have failed learns of the group from other observers',
-  { tags: 'slow' },
-  () =>
-    inLargeGroup(async (world, { voters }) => {
-      for (const { host } of voters) host.crash();
-      const late = await startNode(world, 'late', { bootstrap: ['sim://o0'], consensus: { mayVote: false } });
-      await world.until(() => late.group.why().code === 'noQuorum', { withinMs: 20_000 });
-      await world.until(() => late.group.stats.bonds === 3, { withinMs: 1_000 });
-    }),
-);
+it('an observer that joins after all voters have failed learns of the group from other observers', () =>
+  inLargeGroup(async (world, { voters }) => {
+    for (const { host } of voters) host.crash();
+    const late = await startNode(world, 'late', { bootstrap: ['sim://o0'], consensus: { mayVote: false } });
+    await world.until(() => late.group.why().code === 'noQuorum', { withinMs: 20_000 });
+    await world.until(() => late.group.stats.bonds === 3, { withinMs: 1_000 });
+  }));
 
-it('an observer chooses its neighbours among the peers that it accepts', { tags: 'slow' }, () =>
+it('an observer chooses its neighbours among the peers that it accepts', () =>
   inLargeGroup(async (world, { observers }) => {
     const refused = new Set(observers.slice(2).map(({ peer }) => peer));
     const { group } = await startNode(world, 'late', {
@@ -160,10 +150,9 @@ it('an observer chooses its neighbours among the peers that it accepts', { tags:
     expect(group.stats.bonds).toBe(3 + 2);
     refused.clear();
     await world.until(() => group.stats.bonds === 3 + 3, { withinMs: 2_000 });
-  }),
-);
+  }));
 
-it('an observer replaces the neighbours that it no longer accepts', { tags: 'slow' }, () =>
+it('an observer replaces the neighbours that it no longer accepts', () =>
   inLargeGroup(async (world, { observers }) => {
     const refused = new Set<string>();
     const late = await startNode(world, 'late', {
@@ -179,8 +168,7 @@ it('an observer replaces the neighbours that it no longer accepts', { tags: 'slo
       withinMs: 3_000,
     });
     expect(late.group.stats.bonds).toBeLessThanOrEqual(3 + 3);
-  }),
-);
+  }));
 
 it('observers that start together choose the one that has the state as a neighbour', () =>
   inWorld({ seed: 1 }, async (world) => {
@@ -194,30 +182,26 @@ it('observers that start together choose the one that has the state as a neighbo
     await world.until(() => first.group.stats.bonds === OBSERVERS, { withinMs: 5_000 });
   }));
 
-it(
-  'an observer stores the addresses of the voters although other observers have left',
-  { tags: 'slow' },
-  () =>
-    inLargeGroup(async (world, { voters, observers }) => {
-      const storageOf = (name: string) => simulated(createDisk(world.host(name), { runtime: world.runtime }));
-      const departed = await startNode(world, 'departed', { ...OBSERVER, storage: storageOf('departed') });
-      await departed.group.execute({ put: 'colour', value: 1 });
-      departed.host.crash();
-      await world.until(() => observers.every(({ discovery }) => !discovery.catalog.has(departed.peer)), {
-        withinMs: 10_000,
-      });
-      const storage = storageOf('late');
-      const late = await startNode(world, 'late', { ...OBSERVER, storage });
-      await late.group.execute({ put: 'colour', value: 2 });
-      await world.sleep(6_000);
-      await late.close();
-      const { opened } = await openLog({
-        storage,
-        group: late.group.id,
-        peer: late.peer,
-        runtime: world.runtime,
-      });
-      for (const { peer } of voters)
-        expect(opened.log.recovered.addresses).toContainEqual(expect.stringContaining(peer));
-    }),
-);
+it('an observer stores the addresses of the voters although other observers have left', () =>
+  inLargeGroup(async (world, { voters, observers }) => {
+    const storageOf = (name: string) => simulated(createDisk(world.host(name), { runtime: world.runtime }));
+    const departed = await startNode(world, 'departed', { ...OBSERVER, storage: storageOf('departed') });
+    await departed.group.execute({ put: 'colour', value: 1 });
+    departed.host.crash();
+    await world.until(() => observers.every(({ discovery }) => !discovery.catalog.has(departed.peer)), {
+      withinMs: 10_000,
+    });
+    const storage = storageOf('late');
+    const late = await startNode(world, 'late', { ...OBSERVER, storage });
+    await late.group.execute({ put: 'colour', value: 2 });
+    await world.sleep(6_000);
+    await late.close();
+    const { opened } = await openLog({
+      storage,
+      group: late.group.id,
+      peer: late.peer,
+      runtime: world.runtime,
+    });
+    for (const { peer } of voters)
+      expect(opened.log.recovered.addresses).toContainEqual(expect.stringContaining(peer));
+  }));

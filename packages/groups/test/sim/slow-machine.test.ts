@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { cborCodec, inTurns, type MosaikError, TurnBudget, yieldNow } from '@mosaik/primitives';
 import { machine, register } from '@mosaik/state-machine';
 import { countPerTurn, type World, workPerTurn } from '@mosaik/testing';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { bytesCodec, freeMemory } from '@mosaik/primitives';
 import { type Link, leaseBuffer, type Protocol, protocol } from '@mosaik/transport';
 import type { Encryption } from '@mosaik/transport/libp2p';

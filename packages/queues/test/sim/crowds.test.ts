@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { JobStore } from '@mosaik/collections/testing';
 import { countPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
@@ -13,32 +15,28 @@ function times<T>(count: number, create: (index: number) => T): T[] {
 
 const jobs = (count: number) => times(count, (data) => ({ data }));
 
-it(
-  'many workers renew their leases, start their jobs and close over several turns of the event loop',
-  { tags: 'slow' },
-  () =>
-    onNode(async ({ queues, host }, world) => {
-      const tasks = await queues.open(Tasks);
-      const [starts, ends] = [countPerTurn(host.runtime), countPerTurn(host.runtime)];
-      const handler = (): number => {
-        starts.count();
-        return 0;
-      };
-      for (const worker of times(COUNT, () => tasks.work(handler)))
-        worker.closed.addEventListener('abort', ends.count);
-      // In the second round, the leases are too old to start a job.
-      for (const idleMs of [1_000, 60_000]) {
-        await world.sleep(idleMs);
-        const added = await tasks.addAll(jobs(COUNT));
-        await Promise.all(added.map((job) => job.result()));
-        expect(added.every(({ id }) => tasks.get(id)?.attempt === 1)).toBe(true);
-      }
-      await world.sleep(1_000);
-      await queues.close();
-      expect(starts.max).toBeLessThan(COUNT / 2);
-      expect(ends.max).toBeLessThan(COUNT / 2);
-    }),
-);
+it('many workers renew their leases, start their jobs and close over several turns of the event loop', () =>
+  onNode(async ({ queues, host }, world) => {
+    const tasks = await queues.open(Tasks);
+    const [starts, ends] = [countPerTurn(host.runtime), countPerTurn(host.runtime)];
+    const handler = (): number => {
+      starts.count();
+      return 0;
+    };
+    for (const worker of times(COUNT, () => tasks.work(handler)))
+      worker.closed.addEventListener('abort', ends.count);
+    // In the second round, the leases are too old to start a job.
+    for (const idleMs of [1_000, 60_000]) {
+      await world.sleep(idleMs);
+      const added = await tasks.addAll(jobs(COUNT));
+      await Promise.all(added.map((job) => job.result()));
+      expect(added.every(({ id }) => tasks.get(id)?.attempt === 1)).toBe(true);
+    }
+    await world.sleep(1_000);
+    await queues.close();
+    expect(starts.max).toBeLessThan(COUNT / 2);
+    expect(ends.max).toBeLessThan(COUNT / 2);
+  }));
 
 it('jobs for many workers start in a later turn of the event loop than the command that assigns them', () =>
   onNode(async ({ queues }, world) => {

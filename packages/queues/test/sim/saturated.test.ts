@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { map } from '@mosaik/collections';
 import { expect, it } from 'vitest';
 import { queue } from '../../src/index.ts';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { type Producer, stream } from '../../src/index.ts';
@@ -18,7 +20,7 @@ async function connect(world: World, count: number) {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
-it('many busy producers queue a few blocks each, and all data arrives', { tags: 'slow' }, () =>
+it('many busy producers queue a few blocks each, and all data arrives', () =>
   inWorld(slow, async (world) => {
     const { producers, consumers } = await connect(world, 200);
     const seen = consumers.map(readAll);
@@ -30,8 +32,7 @@ it('many busy producers queue a few blocks each, and all data arrives', { tags: 
     expect((sum(counts) - received()) * KILOBYTE.length).toBeLessThan(120 * MB);
     await world.until(() => received() === sum(counts), { withinMs: 60_000 });
     expect(seen.map(numbersOf)).toEqual(counts.map((count) => range(0, count)));
-  }),
-);
+  }));
 
 it('a congested node refuses no datum that fits into its queue', () =>
   inWorld(slow, async (world) => {
@@ -108,34 +109,29 @@ it('sendMany does not wait for a congestion that its own data causes', () =>
     expect([await send(), await send()]).toEqual([undefined, 'waiting']);
   }));
 
-it(
-  'a congested sender continues although other senders keep the queue from becoming empty',
-  { tags: 'slow' },
-  () =>
-    inWorld(slow, async (world) => {
-      const { producing, consumers, producer, send } = await waitingSend(world);
-      for (const consumer of consumers) readAll(consumer);
-      const feed = (): void => {
-        if (send.isResolved) return;
-        // Faster than the connection, as long as there is room.
-        if ((producer.consumers[0]?.stats.lagBytes ?? 0) < 0.5 * MB)
-          void producer.send({ n: 0, weight: new Uint8Array(60_000) });
-        producing.host.runtime.setTimer(20, feed);
-      };
-      feed();
-      await world.until(() => send.isResolved, { withinMs: 90_000 });
-    }),
-);
+it('a congested sender continues although other senders keep the queue from becoming empty', () =>
+  inWorld(slow, async (world) => {
+    const { producing, consumers, producer, send } = await waitingSend(world);
+    for (const consumer of consumers) readAll(consumer);
+    const feed = (): void => {
+      if (send.isResolved) return;
+      // Faster than the connection, as long as there is room.
+      if ((producer.consumers[0]?.stats.lagBytes ?? 0) < 0.5 * MB)
+        void producer.send({ n: 0, weight: new Uint8Array(60_000) });
+      producing.host.runtime.setTimer(20, feed);
+    };
+    feed();
+    await world.until(() => send.isResolved, { withinMs: 90_000 });
+  }));
 
-it('an abort ends the wait of a congested sender, whose datum was accepted', { tags: 'slow' }, () =>
+it('an abort ends the wait of a congested sender, whose datum was accepted', () =>
   inWorld(slow, async (world) => {
     const controller = new AbortController();
     const { send } = await waitingSend(world, controller.signal);
     controller.abort();
     await world.sleep(0);
     expect(send.isResolved).toBe(true);
-  }),
-);
+  }));
 
 it('a congested sender continues for a new consumer', () =>
   inWorld(slow, async (world) => {
@@ -144,17 +140,13 @@ it('a congested sender continues for a new consumer', () =>
     await world.until(() => send.isResolved, { withinMs: 100 });
   }));
 
-it(
-  'a congested sender does not wait for a consumer that stops reading, so that this one is disconnected',
-  { tags: 'slow' },
-  () =>
-    inWorld({ seed: 1, network: { bytesPerSecond: 20 * MB } }, async (world) => {
-      const { producers, consumers } = await connect(world, 40);
-      for (const consumer of consumers.slice(0, -10)) readAll(consumer);
-      const flows = producers.map((producer) => flood(producer));
-      const dropped = (): number[] => producers.map(({ stats }) => Math.min(1, stats.droppedTooSlow));
-      await world.until(() => sum(dropped()) === 10, { withinMs: 40_000 });
-      expect(sum(dropped().slice(-10))).toBe(10);
-      await Promise.all(flows.map((flow) => flow.stop()));
-    }),
-);
+it('a congested sender does not wait for a consumer that stops reading, so that this one is disconnected', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 20 * MB } }, async (world) => {
+    const { producers, consumers } = await connect(world, 40);
+    for (const consumer of consumers.slice(0, -10)) readAll(consumer);
+    const flows = producers.map((producer) => flood(producer));
+    const dropped = (): number[] => producers.map(({ stats }) => Math.min(1, stats.droppedTooSlow));
+    await world.until(() => sum(dropped()) === 10, { withinMs: 40_000 });
+    expect(sum(dropped().slice(-10))).toBe(10);
+    await Promise.all(flows.map((flow) => flow.stop()));
+  }));

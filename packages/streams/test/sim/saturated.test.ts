@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import type { Link } from '@mosaik/transport';
 import { expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';

@@ -1,3 +1,5 @@
+/** @module-tag slow */
+
 import { workPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';

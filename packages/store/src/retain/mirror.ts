@@ -17,7 +17,7 @@ import { ServedLog } from '../serve/served-log.ts';
 import type { TailBudget } from '../serve/tail.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import type { LogOffer } from '../wire/messages.ts';
-import { probeDisk } from './disk-probe.ts';
+import { untilWritable } from './disk-probe.ts';
 import { MirrorLog } from './mirror-log.ts';
 
 /** Maximum number of logs that one mirror copies. Further ones are reported, and copied when retention has removed others. */
@@ -28,8 +28,6 @@ const SWEEP_EVERY_MS = 30_000;
 const EMPTY_KEPT = 64;
 /** Minimum interval at which the clock is read. */
 const CLOCK_MIN_MS = 1_000;
-/** Delay before a copy is opened again after an error, such as on a full disk. */
-const REOPEN_AFTER_MS = 1_000;
 /** Number of consecutive failures after which the mirror retries less often. Each attempt writes a probe to the disk. */
 const QUICK_ATTEMPTS = 10;
 /** Additional delay before each further attempt, in ms. */
@@ -74,8 +72,6 @@ export class Mirror {
   #emptyKept = 0;
   /** Monotonic time of the last failure of a copy. */
   #failedAtMs = Number.NEGATIVE_INFINITY;
-  /** Shared by all failed copies. Resolves with whether the disk has room. */
-  #probe: Promise<boolean> | undefined;
   /** The running attempts to open failed copies again. */
   readonly #reopening = new Set<Promise<void>>();
 
@@ -225,13 +221,12 @@ export class Mirror {
   }
 
   #beginAgain(identity: LogIdentity, former?: MirrorLog): void {
-    const { scope } = this.#options;
+    const { scope, storage } = this.#options;
     if (scope.isClosing) return;
     scope.spawn('open a copy again', async (signal) => {
       if ((former?.failures ?? 0) > QUICK_ATTEMPTS) await sleep(scope.runtime, SLOW_RETRY_MS, { signal });
       // Without room, each attempt would fetch the same megabytes again.
-      do this.#probe ??= this.#probeSoon();
-      while (!(await this.#probe));
+      await untilWritable(storage, scope.runtime, signal);
       // The copy may have been emptied and removed in the meantime.
       if (scope.isClosing || this.#copies.get(keyOf(identity)) !== former) return;
       this.#copies.set(keyOf(identity), undefined);
@@ -239,19 +234,6 @@ export class Mirror {
       if (former !== undefined) this.#reopening.add(reopened);
       await reopened.finally(() => this.#reopening.delete(reopened));
     });
-  }
-
-  async #probeSoon(): Promise<boolean> {
-    const { scope, storage } = this.#options;
-    await sleep(scope.runtime, REOPEN_AFTER_MS, { signal: scope.signal });
-    try {
-      await probeDisk(storage);
-      return true;
-    } catch {
-      return false;
-    } finally {
-      this.#probe = undefined;
-    }
   }
 
   async #copy(identity: LogIdentity, former?: MirrorLog): Promise<void> {

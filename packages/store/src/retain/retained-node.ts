@@ -6,7 +6,6 @@ import {
   type Runtime,
   type Scope,
   type StreamId,
-  sleep,
   toError,
 } from '@mosaik/primitives';
 import type { Block, Epoch, StreamDefinition, Why } from '@mosaik/streams';
@@ -25,13 +24,11 @@ import { Replication } from '../serve/replication.ts';
 import { ServedLog } from '../serve/served-log.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import { storeIdOf } from '../wire/protocol.ts';
-import { probeDisk } from './disk-probe.ts';
+import { untilWritable } from './disk-probe.ts';
 import { Mirror } from './mirror.ts';
 import { OwnJournal } from './own-journal.ts';
 import type { Retained, RetainedLog, RetainedStats } from './retained.ts';
 
-/** Interval at which a log is opened again after a write error, such as on a full disk. */
-const REOPEN_EVERY_MS = 1_000;
 /** Time after which a mirror leaves out data that only a busy replica may have. While it waits, it copies no newer data of that log. */
 const MIRROR_BUSY_MS_MAX = 300_000;
 
@@ -268,10 +265,9 @@ export class RetainedNode extends Closable implements Retained, Served {
       log.failure?.message,
     );
     while (!signal.aborted) {
-      await sleep(reach.runtime, REOPEN_EVERY_MS, { signal });
+      // Without room the next datum would fail, and the consumers would be disconnected again.
+      await untilWritable(storage, reach.runtime, signal);
       try {
-        // Without room the next datum would fail, and the consumers would be disconnected again.
-        await probeDisk(storage);
         await log.storage.close();
         log.resume(await this.#openStorage());
         this.#keepIn(log);

@@ -44,7 +44,8 @@ export function handleHeartbeat(s: State, { from: to, commit, round, ...heartbea
 export function handleCatchUp(s: State, { from: leader, commit }: CatchUpRequest): void {
   const from = (s.commit + 1) as LogIndex;
   if (commit < from) s.isAckDue = true;
-  else s.outbox.catchUp = { from, to: hasRoom(s, s.options.unappliedBytesMax / 2) ? commit : from, leader };
+  else if (hasRoom(s, s.options.unappliedBytesMax / 2)) s.outbox.catchUp = { from, to: commit, leader };
+  else s.outbox.catchUp = { from, to: from, leader, lacksRoom: true };
 }
 
 /**

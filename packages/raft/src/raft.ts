@@ -201,6 +201,8 @@ export interface CatchUpNeed {
   /** Index of the last entry to fetch, inclusive. It is known to be committed. */
   readonly to: LogIndex;
   readonly leader: MemberId;
+  /** Set if this member has too little room for further entries. It then requests a single one, so that the others keep theirs. */
+  readonly lacksRoom?: true;
 }
 
 /** Everything that resulted from the inputs since the previous output. */

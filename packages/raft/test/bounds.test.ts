@@ -231,7 +231,7 @@ describe('situations that the swarm has found', () => {
     };
     follower.isMachineHeld = true;
     cluster.input('b', (raft) => raft.catchUp({ entries: [1, 2, 3].map(entryOfX), term: inTerm(1) }));
-    expect(need()).toEqual({ from: 4, to: 4, leader: 'a' });
+    expect(need()).toEqual({ from: 4, to: 4, leader: 'a', lacksRoom: true });
     follower.raft.appliedTo(at(1));
     expect(need()).toEqual({ from: 4, to: 9, leader: 'a' });
   });

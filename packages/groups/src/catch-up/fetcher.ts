@@ -17,6 +17,8 @@ const SURVEY_WAIT_MS = 400;
  * and the previous one does not answer.
  */
 const FEW_ENTRIES = 4_096;
+/** Interval at which a member without room fetches an entry to renew its retention leases. It may discard the entry, which can be large. */
+const RENEW_EVERY_MS = 5_000;
 
 interface FetcherOptions extends Pick<FetchOptions, 'lastChunk' | 'trafficOf'> {
   readonly runtime: Runtime;
@@ -40,6 +42,7 @@ export class Fetcher {
   readonly #client: FetchClient;
   readonly #closing = new AbortController();
   #activeSinceMs: number | undefined;
+  #lastBeganAtMs = Number.NEGATIVE_INFINITY;
   /** Whether the previous fetch of entries has ended after a lost answer. Small slices otherwise only cost a round trip. */
   #wasInterrupted = false;
   /** Number of fetched entries, for statistics. */
@@ -67,7 +70,10 @@ export class Fetcher {
    */
   async fetch(need: CatchUpNeed): Promise<void> {
     if (this.isActive || this.#closing.signal.aborted) return;
-    this.#activeSinceMs = this.#options.runtime.now();
+    const nowMs = this.#options.runtime.now();
+    if (need.lacksRoom && nowMs - this.#lastBeganAtMs < RENEW_EVERY_MS) return;
+    this.#activeSinceMs = nowMs;
+    this.#lastBeganAtMs = nowMs;
     try {
       await this.#fetch(need);
     } catch (thrown) {

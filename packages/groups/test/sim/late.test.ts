@@ -121,8 +121,8 @@ describe('a late member', () => {
         await world.sleep(5_000);
         const bytesBefore = world.stats.bytes;
         await world.sleep(70_000);
-        // One entry for each heartbeat is 14 MB. With whole fetches, it was 1,500 MB.
-        expect(world.stats.bytes - bytesBefore).toBeLessThan(30_000_000);
+        // One entry for each heartbeat would be 14 MB. With whole fetches, it was 1,500 MB.
+        expect(world.stats.bytes - bytesBefore).toBeLessThan(1_500_000);
         await put(100, 0);
         restored.resolve();
         await untilCaughtUp(world, late, [first]);

@@ -157,7 +157,7 @@ function changesOf<Change>(
     signals: [signal, closed],
   });
   if (replica.failure !== undefined) subscription.end(replica.failure);
-  return userChanges(kind, subscription, replica.runtime);
+  return userChanges(kind, subscription, { runtime: replica.runtime, signal });
 }
 
 const signals = new WeakMap<AbortSignal, Pick<Live, 'closed' | 'closing'>>();

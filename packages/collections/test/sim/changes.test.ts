@@ -322,3 +322,21 @@ describe('the changes of large values', { timeout: 60_000 }, () => {
       }),
   );
 });
+
+it('changes end without a delay when their signal fires, and with one if it had fired before', () =>
+  onNode(async ({ collections, host }) => {
+    const scores = await collections.open(Scores);
+    const aborting = new AbortController();
+    const durationOf = async (next: Promise<unknown>): Promise<number> => {
+      const sinceMs = host.runtime.now();
+      expect(await next).toEqual({ done: true, value: undefined });
+      return host.runtime.now() - sinceMs;
+    };
+    const changes = scores.changes({ signal: aborting.signal });
+    const next = changes.next();
+    aborting.abort();
+    expect(await durationOf(next)).toBe(0);
+    // Loops that ignore the end must let timers fire.
+    expect(await durationOf(changes.next())).toBeGreaterThan(0);
+    expect(await durationOf(scores.changes({ signal: aborting.signal }).next())).toBeGreaterThan(0);
+  }));

@@ -12,11 +12,13 @@ const abandoned = new FinalizationRegistry<ChangeSubscription>((subscription) =>
 export function userChanges<Change>(
   kind: Kind<unknown, unknown, Change>,
   subscription: ChangeSubscription,
-  runtime: Runtime,
+  { runtime, signal }: { readonly runtime: Runtime; readonly signal: AbortSignal | undefined },
 ): AsyncIterableIterator<Change | Notice, undefined> {
   // A pending `next` keeps this object alive, also if the caller has dropped the iterator.
   const reader = { subscription };
   abandoned.register(reader, subscription);
+  // A signal fires only once, so ending at once then cannot keep a loop in microtasks.
+  let unfired = signal?.aborted === true ? undefined : signal;
   const finish = async (): Promise<IteratorReturnResult<undefined>> => {
     reader.subscription.end();
     reader.subscription.takeFailure();
@@ -26,7 +28,8 @@ export function userChanges<Change>(
     async next() {
       const item = await subscription.next();
       if (item === undefined) {
-        await endLater(runtime);
+        if (unfired?.aborted === true) unfired = undefined;
+        else await endLater(runtime);
         const failure = subscription.takeFailure();
         if (failure !== undefined) throw failure;
         return await finish();

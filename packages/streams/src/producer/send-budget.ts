@@ -10,7 +10,7 @@ const BYTES_PER_DATUM = 256;
 /** Time after which other events run if datums take longer, in ms. Shorter turns would send smaller blocks. */
 const SENDING_MS = 15;
 /** Numbers of datums between two readings of the clock. They double after a pause, because the application may take milliseconds for a datum. */
-const CLOCK_EVERY_MIN = 4;
+const CLOCK_EVERY_MIN = 1;
 const CLOCK_EVERY = 128;
 /** A loop of sends needs a few microtasks for each datum. After this number without one, it probably waits for something else. */
 const IDLE_MICROTASKS = 4;

@@ -5,7 +5,8 @@ import { SendBudget } from '../../src/producer/send-budget.ts';
 it.each([
   { datumMs: 0.001, datums: 4_096 },
   { datumMs: 0.1, datums: 256 },
-  { datumMs: 5, datums: 8 },
+  { datumMs: 5, datums: 4 },
+  { datumMs: 50, datums: 2 },
 ])('producers whose datums take $datumMs ms let other events run after $datums of them', async (expected) => {
   let nowMs = 0;
   const budget = new SendBudget({ ...systemRuntime, now: () => nowMs });

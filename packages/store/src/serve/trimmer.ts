@@ -1,7 +1,7 @@
 import { type Scope, sleep, toError, waitFor } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { LogStorageError } from '../log/errors.ts';
-import type { Retention } from '../log/log-storage.ts';
+import type { RetainedBlock, Retention } from '../log/log-storage.ts';
 import { RetentionClock } from './retention-clock.ts';
 import type { ServedLog } from './served-log.ts';
 
@@ -11,11 +11,13 @@ const TRIM_EVERY_MS = 1_000;
 const GRID_MS = 50;
 /** Maximum interval at which an idle log is searched for data that expires soon. With one second, 500 logs used 6 % of a core. */
 const IDLE_MS_MAX = 60_000;
+/** Maximum interval between trims that fail. With one second, 200 logs on a full disk used 15 % of a core. */
+const RETRY_MS_MAX = 30_000;
 
 interface TrimmerOptions {
   readonly scope: Scope;
   readonly wallNow: () => number;
-  /** Called when the storage fails to remove data in the background. The next attempt follows a second later. */
+  /** Called when the storage fails to remove data in the background. The next attempt follows after 1 to 30 s. */
   readonly onFailed: (error: Error) => void;
   /** Default: a clock that begins now, or at the newest block of the log. */
   readonly clock?: RetentionClock | undefined;
@@ -32,6 +34,8 @@ export class Trimmer {
   readonly #idleMs: number;
   /** Earlier ends of the log with their monotonic times, the oldest first. They limit the age of blocks that a wrong clock has dated ahead. */
   readonly #ends: { readonly next: Sequence; readonly atMs: number }[] = [];
+  /** The end and the time of a block that was the oldest when it was read. */
+  #oldest: Pick<RetainedBlock, 'next' | 'timeMs'> | undefined;
 
   constructor(log: ServedLog, retention: Retention, { scope, wallNow, clock, onFailed }: TrimmerOptions) {
     this.#log = log;
@@ -55,34 +59,54 @@ export class Trimmer {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
+    const { runtime } = this.#scope;
+    let failures = 0;
     while (!signal.aborted) {
-      const { runtime } = this.#scope;
-      await sleep(runtime, TRIM_EVERY_MS - (runtime.now() % GRID_MS), { signal });
+      const delayMs = Math.min(RETRY_MS_MAX, TRIM_EVERY_MS * 2 ** Math.max(0, failures - 1));
+      await sleep(runtime, delayMs - (runtime.now() % GRID_MS), { signal });
       const { next } = this.#log.extent;
       try {
         await this.trim();
-        if (this.#log.extent.next === next && !(await this.#expiresSoon())) await this.#rest(next, signal);
+        failures = 0;
+        if (this.#log.extent.next === next) await this.#rest(next, await this.#quietMs(), signal);
       } catch (error) {
         if (signal.aborted) return;
         // A log is closed while it is opened again after a write error.
         if (!(error instanceof LogStorageError && error.reason === 'closed')) this.#onFailed(toError(error));
+        failures++;
       }
     }
   }
 
-  async #expiresSoon(): Promise<boolean> {
+  /** Returns the time in ms after which a log that does not grow has to be trimmed again. Undefined if its data never expires. */
+  async #quietMs(): Promise<number | undefined> {
     const { maxAgeMs } = this.#retention;
-    if (maxAgeMs === undefined) return false;
-    const { storage } = this.#log;
-    return (await storage.offsetAt(this.clock.now() - maxAgeMs + this.#idleMs)) > storage.extent.first;
+    if (maxAgeMs === undefined) return undefined;
+    if (this.#oldestMs === undefined) {
+      const { storage } = this.#log;
+      // The block may be large, so it is only read if it expires soon.
+      const soon = await storage.offsetAt(this.clock.now() - maxAgeMs + this.#idleMs);
+      if (soon <= storage.extent.first) return this.#idleMs;
+      // Readers report a damaged block. It still expires, at an unknown time.
+      const [block] = await storage.read(storage.extent.first, 1).catch(() => []);
+      this.#oldest = block && { next: block.next, timeMs: block.timeMs };
+    }
+    const leftMs = (this.#oldestMs ?? 0) + maxAgeMs - this.clock.now();
+    return Math.min(this.#idleMs, leftMs + GRID_MS);
   }
 
-  /** Waits until the log grows beyond `next`, or until data may have expired. */
-  #rest(next: Sequence, signal: AbortSignal): Promise<void> {
-    const hasMaxAge = this.#retention.maxAgeMs !== undefined;
-    return waitFor<void>('waiting for data to remove', signal, (resolve) => {
-      const restMs = Math.max(0, this.#idleMs - TRIM_EVERY_MS);
-      const timer = hasMaxAge ? this.#scope.runtime.setTimer(restMs, resolve) : undefined;
+  /** Time of the oldest block, if it is known. */
+  get #oldestMs(): number | undefined {
+    const oldest = this.#oldest;
+    return oldest !== undefined && this.#log.storage.extent.first < oldest.next ? oldest.timeMs : undefined;
+  }
+
+  /** Waits until the log grows beyond `next`, or until a second before the end of `quietMs`. */
+  async #rest(next: Sequence, quietMs: number | undefined, signal: AbortSignal): Promise<void> {
+    if (quietMs !== undefined && quietMs <= TRIM_EVERY_MS) return;
+    await waitFor<void>('waiting for data to remove', signal, (resolve) => {
+      const timer =
+        quietMs === undefined ? undefined : this.#scope.runtime.setTimer(quietMs - TRIM_EVERY_MS, resolve);
       const unsubscribe = this.#log.onReached(next, resolve);
       return () => {
         timer?.cancel();
@@ -96,8 +120,10 @@ export class Trimmer {
     const { storage, extent } = this.#log;
     const offsets = [extent.first];
     if (maxBytes !== undefined && extent.bytes > maxBytes) offsets.push(await storage.offsetWithin(maxBytes));
-    if (maxAgeMs !== undefined)
-      offsets.push(this.#endBefore(maxAgeMs), await storage.offsetAt(this.clock.now() - maxAgeMs));
+    if (maxAgeMs === undefined) return Math.max(...offsets);
+    offsets.push(this.#endBefore(maxAgeMs));
+    const keptFromMs = this.clock.now() - maxAgeMs;
+    if ((this.#oldestMs ?? 0) < keptFromMs) offsets.push(await storage.offsetAt(keptFromMs));
     return Math.max(...offsets);
   }
 

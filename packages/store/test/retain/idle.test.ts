@@ -49,3 +49,51 @@ it('a log is trimmed again after its storage has thrown an unexpected error', ()
     await world.sleep(2_100);
     expect(storage.extent.first).toBe(1);
   }));
+
+it('a log with a datum every 30 s reads its storage a few times for each, and removes it on time', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const retention = { maxAgeMs: 615_000 };
+    const retained = await node.store.retain(Texts, { storage: memory(), retention });
+    const storage = (retained as RetainedNode).servedLogs[0]?.storage as StoreLog;
+    const producer = node.streams.producer(Texts);
+    for (let count = 0; count < 20; count++) await Promise.all([producer.send('x'), world.sleep(30_000)]);
+    const [searches, reads] = [vi.spyOn(storage, 'offsetAt'), vi.spyOn(storage, 'read')];
+    for (let count = 0; count < 10; count++) {
+      await Promise.all([producer.send('x'), world.sleep(14_900)]);
+      expect(storage.extent.first).toBe(count);
+      await world.sleep(1_200);
+      expect(storage.extent.first).toBe(count + 1);
+      await world.sleep(13_900);
+    }
+    expect(searches.mock.calls.length + reads.mock.calls.length).toBeLessThanOrEqual(30);
+  }));
+
+it('a log whose oldest block cannot be read still removes it on time', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const retained = await node.store.retain(Texts, { storage: memory(), retention: { maxAgeMs: 90_000 } });
+    const storage = (retained as RetainedNode).servedLogs[0]?.storage as StoreLog;
+    vi.spyOn(storage, 'read').mockRejectedValue(new Error('the block is damaged'));
+    await node.streams.producer(Texts).send('x');
+    await world.sleep(89_000);
+    expect(storage.extent.first).toBe(0);
+    await world.sleep(2_100);
+    expect(storage.extent.first).toBe(1);
+  }));
+
+it('a log whose trims keep failing tries again only every 30 s', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const retained = await node.store.retain(Texts, { storage: memory(), retention: { maxItems: 1 } });
+    const storage = (retained as RetainedNode).servedLogs[0]?.storage as StoreLog;
+    const trims = vi.spyOn(storage, 'trim').mockRejectedValue(new Error('no space is left'));
+    await node.streams.producer(Texts).sendMany(['first', 'second']);
+    await world.sleep(60_000);
+    trims.mockClear();
+    await world.sleep(300_000);
+    expect(trims).toHaveBeenCalledTimes(10);
+    trims.mockRestore();
+    await world.sleep(30_000);
+    expect(storage.extent.first).toBe(1);
+  }));

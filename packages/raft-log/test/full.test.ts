@@ -66,3 +66,17 @@ it.skipIf(runOnSmallDisk(tmpdir(), 'true').status !== 0)(
     }
   },
 );
+
+it.skipIf(runOnSmallDisk(tmpdir(), 'true').status !== 0)(
+  'many logs of a thread continue together when their full disk has room again',
+  { timeout: 60_000 },
+  () => {
+    const folder = mkdtempSync(join(tmpdir(), 'mosaik-full-'));
+    try {
+      const { stdout } = runOnSmallDisk(folder, process.execPath, programOf('many-on-full-disk'), folder);
+      expect(stdout).toBe('together\n');
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+);

@@ -24,6 +24,8 @@ type OwnWork = { readonly log: number } & LogWork;
 
 /** A full disk is tried again after this time, in ms. */
 const RETRY_MS = 1_000;
+/** Number of stalled logs that are tried then. They take turns, because they may be on different disks. */
+const RETRIED_LOGS = 4;
 /** Smaller buffers are copied, because the time of a message grows with the square of the number of its transferred buffers. */
 const TRANSFERRED_BYTES_MIN = 1_024;
 
@@ -33,6 +35,7 @@ const stalled = new Map<number, WorkerRequest<WorkerWork>[]>();
 /** The reads of each log that has some. Invariant: none of these logs is stalled. */
 const reading = new Map<number, WaitingReads>();
 const messages = createLog('groups');
+let isRetryScheduled = false;
 
 const turns = new FileTurns<WorkerRequest<WorkerWork>>({
   fileOf: ({ work }) => work.log,
@@ -60,9 +63,19 @@ function run(log: number, requests: readonly WorkerRequest<WorkerWork>[]): void 
   stalled.get(log)?.push(...reads.takeAll());
   if (reads.isEmpty) reading.delete(log);
   else reading.set(log, reads);
-  if (!stalled.has(log)) return;
+  scheduleRetry();
+}
+
+/** Tries a few stalled logs again, and all others if one of them has found room. */
+function scheduleRetry(): void {
+  if (isRetryScheduled || stalled.size === 0) return;
+  isRetryScheduled = true;
   systemRuntime.setTimer(RETRY_MS, () => {
-    retry(log);
+    isRetryScheduled = false;
+    const others = [...stalled.keys()];
+    const tried = others.splice(0, RETRIED_LOGS);
+    for (const log of tried) retry(log);
+    if (tried.some((log) => !stalled.has(log))) for (const log of others) retry(log);
     turns.take([]);
   });
 }

@@ -6,6 +6,7 @@ import type { GroupMessage } from '../../wire/messages.ts';
 import type { MemberContext } from '../context.ts';
 import type { Components } from '../incarnation/log-incarnation.ts';
 import type { LogReplacement } from '../integrity/log-replacement.ts';
+import { DISK_STALL_MS } from '../integrity/stalled-disk.ts';
 import { type QuiescenceRules, safeQuiescenceRules } from '../test-overrides.ts';
 
 /** Number of consecutive checks without activity after which a leader lets its group rest: about one second. */
@@ -49,7 +50,7 @@ function presentFollowers({ replica, manager }: Components) {
  * Safety does not depend on ticks. Liveness requires that ticks resume when they are needed, which follows from these rules:
  *
  * - A leader rests only while all members of its configuration are connected and up to date, except for members that have been away for a
- *   while. It notifies each of them.
+ *   while. A member whose disk has stalled need not be up to date, because its next finished write wakes it. The leader notifies each of them.
  * - Any event wakes a resting member.
  * - A member that wakes notifies the members with which it rests.
  * - A member wakes when such a bond ends, or when discovery suspects the peer.
@@ -107,7 +108,11 @@ export class Quiescence {
     this.#idleChecks = isQuiet ? this.#idleChecks + 1 : 0;
     // All followers have acknowledged an entry since the rest, which proves as much as answers to heartbeats. Another second of ticks would
     // cost more than a single command, such as the renewal of a lease.
-    const isEarly = works.replica.status.lastIndex > this.#restedAtIndex && this.#isDone(works);
+    const isEarly =
+      works.replica.status.lastIndex > this.#restedAtIndex &&
+      this.#isDone(works) &&
+      // Such a follower receives further entries only with the ticks.
+      !presentFollowers(works).some(({ id }) => this.#hasStalledDisk(id));
     if (!isEarly && this.#idleChecks < QUIET_LOOKS) return false;
     this.#idleChecks = 0;
     this.#restedAtIndex = Number.POSITIVE_INFINITY;
@@ -266,7 +271,12 @@ export class Quiescence {
     const { role, lastIndex, commit, durable } = replica.status;
     if (!this.#member.settings.mayRest || role !== 'leader' || this.#isBusy(works)) return false;
     if (commit !== lastIndex || durable !== lastIndex || replica.applied !== lastIndex) return false;
-    return proposals.bytes === 0 && presentFollowers(works).every(({ match }) => match === lastIndex);
+    if (proposals.bytes > 0) return false;
+    return presentFollowers(works).every(({ id, match }) => match === lastIndex || this.#hasStalledDisk(id));
+  }
+
+  #hasStalledDisk(id: MemberId): boolean {
+    return this.#member.peers.of(id)?.status.isDiskStalled === true;
   }
 
   /**
@@ -281,8 +291,7 @@ export class Quiescence {
     const respondedWithinTicks = 1 + settings.heartbeatMs / settings.tickMs;
     const isThere = followers.every(
       ({ id, state, silentTicks }) =>
-        state === 'replicate' &&
-        silentTicks <= respondedWithinTicks &&
+        ((state === 'replicate' && silentTicks <= respondedWithinTicks) || this.#hasStalledDisk(id)) &&
         this.#member.isOurs(id) &&
         this.#isResponding(id),
     );
@@ -298,10 +307,11 @@ export class Quiescence {
       this.#isBusy(works)
     )
       return false;
-    const { status, applied } = works.replica;
+    const { status, applied, diskStalledForMs } = works.replica;
     if (status.role !== 'follower' || status.leader !== from || status.term !== term) return false;
     const { lastIndex, commit, durable } = status;
-    return [lastIndex, commit, durable, applied].every((own) => own === index) && this.#isResponding(from);
+    const isUpToDate = [lastIndex, commit, durable, applied].every((own) => own === index);
+    return (isUpToDate || diskStalledForMs >= DISK_STALL_MS) && this.#isResponding(from);
   }
 
   /** Whether the bond with a member is alive and not suspected yet, so that a suspicion would still be reported. */

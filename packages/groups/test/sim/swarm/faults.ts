@@ -191,7 +191,9 @@ export class Faults {
 
   #stallDisk(): boolean {
     const index = this.#below(this.#nodes.size);
-    const durationMs = this.#random() * 4_000;
+    const share = this.#random();
+    // A quarter of the stalls last so long that the member reports them, and the group rests without its acknowledgements.
+    const durationMs = share * (share < 0.75 ? 4_000 : 12_000);
     this.#nodes.note(`the disk of n${index} stalls for ${durationMs.toFixed(0)}`);
     this.#nodes.disk(index)?.stall(durationMs);
     return true;

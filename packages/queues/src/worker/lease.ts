@@ -10,6 +10,8 @@ const JOB_BYTES = 20;
 const GRACE_MS = 250;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
+/** Renewals are due at multiples of this fraction of a lease, so that those of many queues share packets. Locks use the same times. */
+const GRID_SHARE = 0.08;
 /** Delay after a renewal that could not be sent. */
 const RENEW_AGAIN_MS = 100;
 /** Maximum capacity that one command adds, because later commands wait while the members assign jobs. Renewals add the rest. */
@@ -236,7 +238,8 @@ export class WorkerLease {
     this.#validUntilMs = sentAtMs + leaseRules.safeShare * leaseMs;
     this.#validUntilWallMs = sentAtWallMs + leaseMs;
     const nowMs = runtime.now();
-    this.#renewsAtMs = nowMs + Math.min(leaseMs / RENEWALS, (this.#validUntilMs - nowMs) / 2);
+    const dueMs = nowMs + Math.min(leaseMs / RENEWALS, (this.#validUntilMs - nowMs) / 2);
+    this.#renewsAtMs = dueMs - (dueMs % Math.ceil(GRID_SHARE * leaseMs));
     this.#setTimers();
   }
 

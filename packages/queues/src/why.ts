@@ -9,7 +9,8 @@ export function whyJobsWait({ store }: Source): CollectionReason | undefined {
   const jobs = count === 1 ? '1 job waits' : `${count} jobs wait`;
   if (isPaused)
     return { code: 'paused', text: `${jobs}, because the queue is paused`, remedy: 'call resume()' };
-  if ([...table.workers()].some(({ isLost, capacity }) => !isLost && capacity > 0)) return undefined;
+  if (Iterator.from(table.workers()).some(({ isLost, capacity }) => !isLost && capacity > 0))
+    return undefined;
   const remedy = 'call work() on this queue in a process that stays connected';
   return { code: 'noWorkers', text: `${jobs}, because the queue has no worker`, remedy };
 }

@@ -76,6 +76,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   readonly #cancelled = new AbortController();
   /** The attempts whose handlers have not ended. A job can have two if the worker has lost it and received it again. */
   readonly #running = new InFlightMap<string, Running<Data, Result>>();
+  #active = 0;
   /** The series of the metric that were used. Finding one by its labels takes longer than the rest of a short attempt. */
   readonly #durations = new Map<AttemptLabel, BoundHistogram>();
   readonly #stopListening: () => void;
@@ -104,9 +105,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   get active(): number {
-    let count = 0;
-    for (const { attempt } of this.#running.values()) if (!attempt.hasEnded) count++;
-    return count;
+    return this.#active;
   }
 
   get closed(): AbortSignal {
@@ -234,7 +233,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         lease,
         onRefused: (job, error) => this.#unreadable.giveBack(job, error),
         onProgressRefused: (id, error) => this.#reportProgressRefused(id, error),
-        onEnded: (outcome, seconds) => this.#durationsOf(outcome).record(seconds),
+        onEnded: (outcome, seconds) => {
+          this.#active--;
+          this.#durationsOf(outcome).record(seconds);
+        },
       };
       const postponed: Job[] = [];
       const start = (job: Job): void => {
@@ -268,6 +270,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     const { promise: ended, resolve } = Promise.withResolvers<void>();
     // The attempt is registered first, because the handler may detect a lost lease synchronously.
     this.#running.set(keyOf(job), { attempt, ended });
+    this.#active++;
     void this.#process(attempt, options.lease).then(resolve);
   }
 

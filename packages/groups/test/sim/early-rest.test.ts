@@ -38,16 +38,16 @@ describe('a group that wakes from a long rest', () => {
       expect(received).toHaveBeenCalledTimes(4);
     }));
 
-  it('stays awake between further commands', () =>
+  it('rests after each of the first three commands, and stays awake between further ones', () =>
     inWorld({ seed: 2 }, async (world) => {
       const nodes = await rested(world);
       const rests: boolean[] = [];
-      for (const value of [1, 2, 3]) {
+      for (const value of [1, 2, 3, 4, 5]) {
         await (nodes[0] as Node).group.execute({ put: 'x', value });
         await world.sleep(500);
         rests.push(nodes.some(isResting));
       }
-      expect(rests).toEqual([true, false, false]);
+      expect(rests).toEqual([true, true, true, false, false]);
     }));
 
   it('does not rest while a follower has not acknowledged the command', () =>

@@ -13,8 +13,10 @@ import { type QuiescenceRules, safeQuiescenceRules } from '../test-overrides.ts'
 const QUIET_LOOKS = 10;
 /** Number of such checks after a pause that only served to check the other members. Each member has answered a heartbeat by then. */
 const LOOKS_AFTER_PAUSE = 3;
-/** Minimum duration of a rest after which the next one may begin early, in ms. A busy group would otherwise rest between its commands. */
+/** Minimum duration of a rest after which the next ones may begin early, in ms. A busy group would otherwise rest between its commands. */
 const LONG_REST_MS = 1_000;
+/** Number of these early rests. One event often takes several commands, such as adding a job and completing it. */
+const EARLY_RESTS = 3;
 /** Number of rest periods without a message from the leader after which a follower checks for it. */
 const RESTS_MISSED = 3;
 /** Number of members that a leader checks in each `restMs`. Larger groups rest longer, so that the checks cost their leader no more. */
@@ -72,6 +74,7 @@ export class Quiescence {
   #restingSinceMs = 0;
   /** Last index during the last rest, if this member led and the next rest may begin early. Infinity otherwise. */
   #restedAtIndex = Number.POSITIVE_INFINITY;
+  #earlyRestsLeft = 0;
   /** Monotonic time at which this follower woke, until its leader is known to be awake as well, in ms. */
   #unansweredSinceMs: number | undefined;
 
@@ -152,8 +155,9 @@ export class Quiescence {
     const others = this.#others;
     if (this.#state === 'leading') {
       this.#member.works?.manager.resumed(others);
-      if (this.#member.runtime.now() - this.#restingSinceMs >= LONG_REST_MS)
-        this.#restedAtIndex = this.#seenIndex;
+      const wasLong = this.#member.runtime.now() - this.#restingSinceMs >= LONG_REST_MS;
+      this.#earlyRestsLeft = wasLong ? EARLY_RESTS : this.#earlyRestsLeft - 1;
+      if (this.#earlyRestsLeft > 0) this.#restedAtIndex = this.#seenIndex;
     } else {
       this.#unansweredSinceMs = this.#member.runtime.now();
     }

@@ -17,7 +17,7 @@ const RETRY_MS_MAX = 30_000;
 interface TrimmerOptions {
   readonly scope: Scope;
   readonly wallNow: () => number;
-  /** Called when the storage fails to remove data in the background. The next attempt follows after 1 to 30 s. */
+  /** Called when the storage fails to remove data in the background. The next attempt follows after 1 to 30 s, or a second after new data. */
   readonly onFailed: (error: Error) => void;
   /** Default: a clock that begins now, or at the newest block of the log. */
   readonly clock?: RetentionClock | undefined;
@@ -62,8 +62,7 @@ export class Trimmer {
     const { runtime } = this.#scope;
     let failures = 0;
     while (!signal.aborted) {
-      const delayMs = Math.min(RETRY_MS_MAX, TRIM_EVERY_MS * 2 ** Math.max(0, failures - 1));
-      await sleep(runtime, delayMs - (runtime.now() % GRID_MS), { signal });
+      await sleep(runtime, TRIM_EVERY_MS - (runtime.now() % GRID_MS), { signal });
       const { next } = this.#log.extent;
       try {
         await this.trim();
@@ -72,8 +71,10 @@ export class Trimmer {
       } catch (error) {
         if (signal.aborted) return;
         // A log is closed while it is opened again after a write error.
-        if (!(error instanceof LogStorageError && error.reason === 'closed')) this.#onFailed(toError(error));
-        failures++;
+        if (error instanceof LogStorageError && error.reason === 'closed') continue;
+        this.#onFailed(toError(error));
+        // New data ends this wait, because the log would otherwise grow beyond its limits after the disk has recovered.
+        await this.#rest(next, Math.min(RETRY_MS_MAX, TRIM_EVERY_MS * 2 ** failures++), signal);
       }
     }
   }

@@ -82,18 +82,19 @@ it('a log whose oldest block cannot be read still removes it on time', () =>
     expect(storage.extent.first).toBe(1);
   }));
 
-it('a log whose trims keep failing tries again only every 30 s', () =>
+it('a log whose trims keep failing tries again every 30 s, and a second after new data', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
     const retained = await node.store.retain(Texts, { storage: memory(), retention: { maxItems: 1 } });
     const storage = (retained as RetainedNode).servedLogs[0]?.storage as StoreLog;
     const trims = vi.spyOn(storage, 'trim').mockRejectedValue(new Error('no space is left'));
     await node.streams.producer(Texts).sendMany(['first', 'second']);
-    await world.sleep(60_000);
+    await world.sleep(70_000);
     trims.mockClear();
     await world.sleep(300_000);
     expect(trims).toHaveBeenCalledTimes(10);
     trims.mockRestore();
-    await world.sleep(30_000);
-    expect(storage.extent.first).toBe(1);
+    await node.streams.producer(Texts).send('third');
+    await world.sleep(1_000);
+    expect(storage.extent.first).toBe(2);
   }));

@@ -10,8 +10,10 @@ const BYTES_PER_DATUM = 256;
 /** Time after which other events run if datums take longer, in ms. Shorter turns would send smaller blocks. */
 const SENDING_MS = 15;
 /** Numbers of datums between two readings of the clock. They double after a pause, because the application may take milliseconds for a datum. */
-const CLOCK_EVERY_MIN = 1;
+const CLOCK_EVERY_MIN = 4;
 const CLOCK_EVERY = 128;
+/** The first of these numbers after a turn that has run out of time. */
+const CLOCK_EVERY_SLOW = 1;
 /** A loop of sends needs a few microtasks for each datum. After this number without one, it probably waits for something else. */
 const IDLE_MICROTASKS = 4;
 /** Producers that send within this number of microtasks after the start of a pause have helped to cause it. */
@@ -55,13 +57,12 @@ export class SendBudget extends TurnBudget {
     this.#untimed += count;
     this.#idleMicrotasks = 0;
     const before = this.pause;
-    const pause = this.spendItems(
-      this.#untimed >= this.#clockEvery && this.#isLate() ? DATUMS_PER_TURN : count,
-    );
+    const isLate = this.#untimed >= this.#clockEvery && this.#isLate();
+    const pause = this.spendItems(isLate ? DATUMS_PER_TURN : count);
     if (pause === undefined) return undefined;
     if (before === undefined) void this.#markNewPause();
     this.#slice = undefined;
-    this.#clockEvery = CLOCK_EVERY_MIN;
+    this.#clockEvery = isLate ? CLOCK_EVERY_SLOW : CLOCK_EVERY_MIN;
     return pause;
   }
 
@@ -112,8 +113,8 @@ export class SendBudget extends TurnBudget {
     if (this.#slice?.isSameTurn === true) return true;
     // The producers may have been idle. A needless pause of `sendMany` would make `trySend` fail.
     const slice = { sinceMs: nowMs, isSameTurn: true };
+    if (this.#slice !== undefined) this.#clockEvery = CLOCK_EVERY_MIN;
     this.#slice = slice;
-    this.#clockEvery = CLOCK_EVERY_MIN;
     this.#runtime.yieldTo(() => {
       slice.isSameTurn = false;
     });

@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { SendBudget } from '../../src/producer/send-budget.ts';
 
 it.each([
-  { datumMs: 0.001, datums: 4_096 },
-  { datumMs: 0.1, datums: 256 },
-  { datumMs: 5, datums: 4 },
-  { datumMs: 50, datums: 2 },
+  { datumMs: 0.001, first: 4_096, datums: 4_096 },
+  { datumMs: 0.1, first: 256, datums: 256 },
+  { datumMs: 5, first: 8, datums: 4 },
+  { datumMs: 50, first: 8, datums: 2 },
 ])('producers whose datums take $datumMs ms let other events run after $datums of them', async (expected) => {
   let nowMs = 0;
   const budget = new SendBudget({ ...systemRuntime, now: () => nowMs });
@@ -18,6 +18,7 @@ it.each([
     nowMs += 100;
     return count;
   };
+  expect(await sendUntilPause()).toBe(expected.first);
   expect([await sendUntilPause(), await sendUntilPause()]).toEqual([expected.datums, expected.datums]);
 });
 

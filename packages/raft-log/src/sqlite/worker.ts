@@ -24,8 +24,8 @@ type OwnWork = { readonly log: number } & LogWork;
 
 /** A full disk is tried again after this time, in ms. */
 const RETRY_MS = 1_000;
-/** Number of stalled logs that are tried then. They take turns, because they may be on different disks. */
-const RETRIED_LOGS = 4;
+/** Fraction of the stalled logs that is tried then. They take turns, because they may be on different disks. */
+const RETRIED_SHARE = 1 / 5;
 /** Smaller buffers are copied, because the time of a message grows with the square of the number of its transferred buffers. */
 const TRANSFERRED_BYTES_MIN = 1_024;
 
@@ -73,7 +73,7 @@ function scheduleRetry(): void {
   systemRuntime.setTimer(RETRY_MS, () => {
     isRetryScheduled = false;
     const others = [...stalled.keys()];
-    const tried = others.splice(0, RETRIED_LOGS);
+    const tried = others.splice(0, Math.ceil(RETRIED_SHARE * others.length));
     for (const log of tried) retry(log);
     if (tried.some((log) => !stalled.has(log))) for (const log of others) retry(log);
     turns.take([]);

@@ -17,7 +17,7 @@ const SURVEY_WAIT_MS = 400;
  * and the previous one does not answer.
  */
 const FEW_ENTRIES = 4_096;
-/** Interval at which a member without room fetches an entry to renew its retention leases. It may discard the entry, which can be large. */
+/** Interval at which a member without room fetches the same entry again, to renew its retention leases. The entry can be large. */
 const RENEW_EVERY_MS = 5_000;
 
 interface FetcherOptions extends Pick<FetchOptions, 'lastChunk' | 'trafficOf'> {
@@ -42,7 +42,7 @@ export class Fetcher {
   readonly #client: FetchClient;
   readonly #closing = new AbortController();
   #activeSinceMs: number | undefined;
-  #lastBeganAtMs = Number.NEGATIVE_INFINITY;
+  #lastFetch: { readonly from: LogIndex; readonly atMs: number } | undefined;
   /** Whether the previous fetch of entries has ended after a lost answer. Small slices otherwise only cost a round trip. */
   #wasInterrupted = false;
   /** Number of fetched entries, for statistics. */
@@ -71,9 +71,11 @@ export class Fetcher {
   async fetch(need: CatchUpNeed): Promise<void> {
     if (this.isActive || this.#closing.signal.aborted) return;
     const nowMs = this.#options.runtime.now();
-    if (need.lacksRoom && nowMs - this.#lastBeganAtMs < RENEW_EVERY_MS) return;
+    const last = this.#lastFetch;
+    // A member that still accepts single entries continues, because a quorum may need it.
+    if (need.lacksRoom && need.from === last?.from && nowMs - last.atMs < RENEW_EVERY_MS) return;
     this.#activeSinceMs = nowMs;
-    this.#lastBeganAtMs = nowMs;
+    this.#lastFetch = { from: need.from, atMs: nowMs };
     try {
       await this.#fetch(need);
     } catch (thrown) {

@@ -294,9 +294,10 @@ export class MembershipManager {
   }
 
   #wantsToLead(): boolean {
-    const { preference, isLeaving } = this.#options;
+    const { preference, isLeaving, replica } = this.#options;
     if (isLeaving()) return false;
-    if (preference === 'normal') return true;
+    // A member can win an election while it restores a snapshot, and cannot answer commands until it has finished.
+    if (preference === 'normal' && !replica.isBusyWithSnapshot) return true;
     return !this.#successors().some((follower) => this.#isPreferred(follower));
   }
 

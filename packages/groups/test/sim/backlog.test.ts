@@ -70,6 +70,21 @@ describe('a member that restores a snapshot', () => {
       });
     }));
 
+  it('passes the leadership on if it wins the election after a crash', () =>
+    eachSeed({ count: 2, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { nodes, leader, newcomer } = await startWithNewcomer(world, 2);
+        const other = nodes.find((node) => node !== leader) as Node;
+        // Only the newcomer gets this entry, so the other voter cannot win.
+        world.faults.partition([leader.host], [other.host]);
+        await write(leader, 1, 7);
+        leader.host.crash();
+        await world.until(() => newcomer.group.stats.role === 'leader', { withinMs: 5_000, everyMs: 1 });
+        const written = write(other, 20).then(() => 'written');
+        expect(await Promise.race([written, world.sleep(1_000)])).toBe('written');
+      }),
+    ));
+
   it('does not succeed a leaving leader if another voter can', () =>
     eachSeed({ count: 6, long: 100 }, (seed) =>
       inWorld({ seed }, async (world) => {

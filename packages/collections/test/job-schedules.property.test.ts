@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Schedule } from '../src/state/jobs/job.ts';
 import { JobTable } from '../src/state/jobs/job-table.ts';
 
-it('a queue knows its newest and its unplanned schedules after any changes', async () => {
+it('a queue knows its newest and its unplanned schedules after any changes', { tags: 'slow' }, async () => {
   const step = fc.record({
     id: fc.constantFrom('a', 'b', 'c'),
     at: fc.option(fc.nat(5)),

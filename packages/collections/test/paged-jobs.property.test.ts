@@ -70,7 +70,7 @@ function write(jobs: Jobs, id: string, job: Job | undefined): unknown {
 }
 
 describe('the jobs of a queue', () => {
-  it('are the same in pages as in objects, also after they were cloned', async () => {
+  it('are the same in pages as in objects, also after they were cloned', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.property(steps, fc.nat(3), (all, objectsMax) => {
         const paged = new Jobs(new SlabAllocator(), objectsMax);

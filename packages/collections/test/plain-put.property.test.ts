@@ -42,7 +42,9 @@ it('the fast decoder reads the puts that a handle sends', () =>
     }),
   ));
 
-it('the fast decoder accepts a damaged put only if the general decoder returns the same command', async () => {
+it('the fast decoder accepts a damaged put only if the general decoder returns the same command', {
+  tags: 'slow',
+}, async () => {
   const damage = fc.tuple(fc.nat(), fc.nat(2), fc.uint8Array({ maxLength: 2 }));
   await fc.assert(
     fc.property(encodedPut, damage, (put, [place, removed, added]) => {

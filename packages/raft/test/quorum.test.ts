@@ -54,7 +54,9 @@ describe('quorums, compared with an exhaustive calculation', () => {
     );
   });
 
-  it('majorities of two configurations that differ by one voter have a voter in common', async () => {
+  it('majorities of two configurations that differ by one voter have a voter in common', {
+    tags: 'slow',
+  }, async () => {
     await fc.assert(
       fc.property(votersArbitrary, fc.constantFrom(...'abcdefghi').map(id), (members, other) => {
         const changed = members.includes(other)

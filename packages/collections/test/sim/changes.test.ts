@@ -112,7 +112,7 @@ describe('the changes of a collection', () => {
       }
     }));
 
-  it('begin again after a reset that was not read completely', () =>
+  it('begin again after a reset that was not read completely', { tags: 'slow' }, () =>
     inWorld({ seed: 8 }, async (world) => {
       const { collections } = await startNode(world, 'node');
       const scores = await collections.open(Scores);
@@ -125,7 +125,8 @@ describe('the changes of a collection', () => {
       expect(from).toBeDefined();
       const again = await take(scores.changes({ from }), 4);
       expect(again.map((item) => ('key' in item ? item.key : item.type))).toEqual(['reset', 'a', 'b', 'c']);
-    }));
+    }),
+  );
 
   it('continue without a reset if only another collection of the space has had many changes', () =>
     onNode(async ({ collections }) => {

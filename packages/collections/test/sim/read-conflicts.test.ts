@@ -28,15 +28,19 @@ async function openShop(world: World, changeEveryMs: number) {
 }
 
 describe('many transactions that read a changing entry', () => {
-  it('need few attempts, although their backlog takes longer than the time between changes', () =>
-    inWorld({ seed: 1, network: { latencyMs: 2, bytesPerSecond: 1_000_000 } }, async (world) => {
-      const { shop, state, order } = await openShop(world, 100);
-      const orders = Promise.all(order(1_000));
-      await world.until(() => shop.orders.size === 1_000, { withinMs: 5_000 });
-      await orders;
-      state.isChanging = false;
-      expect(state.attempts).toBeLessThan(4_000);
-    }));
+  it(
+    'need few attempts, although their backlog takes longer than the time between changes',
+    { tags: 'slow' },
+    () =>
+      inWorld({ seed: 1, network: { latencyMs: 2, bytesPerSecond: 1_000_000 } }, async (world) => {
+        const { shop, state, order } = await openShop(world, 100);
+        const orders = Promise.all(order(1_000));
+        await world.until(() => shop.orders.size === 1_000, { withinMs: 5_000 });
+        await orders;
+        state.isChanging = false;
+        expect(state.attempts).toBeLessThan(4_000);
+      }),
+  );
 
   it('need few round trips to a distant leader once the changes stop', () =>
     inWorld({ seed: 1, network: { latencyMs: 50 } }, async (world) => {

@@ -43,7 +43,7 @@ describe('fifty detectors, 1 % of all messages a second late', () => {
     expect(mesh.deaths).toEqual([]);
   });
 
-  it('notice a silent crash within 5 s', { timeout: 300_000 }, async () => {
+  it('notice a silent crash within 5 s', { tags: 'slow', timeout: 300_000 }, async () => {
     const first: number[] = [];
     const neighbours: number[] = [];
     const allNodes: number[] = [];
@@ -73,7 +73,7 @@ describe('fifty detectors, 1 % of all messages a second late', () => {
     expect(Math.max(...neighbours)).toBeLessThanOrEqual(5000);
   });
 
-  it('declare no peer dead while they are suspended', { timeout: 300_000 }, async () => {
+  it('declare no peer dead while they are suspended', { tags: 'slow', timeout: 300_000 }, async () => {
     let own = 0;
     let others = 0;
     for (const seed of seeds(STALLS)) {

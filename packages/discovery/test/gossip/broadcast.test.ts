@@ -110,7 +110,7 @@ it('a neighbour that sends too many messages is read more slowly', () =>
     expect(station.received).toHaveLength(31_000);
   }).then(() => {}));
 
-it('nodes do not forward a burst of messages to each other for ever', () =>
+it('nodes do not forward a burst of messages to each other for ever', { tags: 'slow' }, () =>
   inWorld({ seed: 5 }, async (world) => {
     const stations = await startRing(world, 5, [1, 2]);
     const flooder = world.host('flooder').transport();
@@ -121,7 +121,8 @@ it('nodes do not forward a burst of messages to each other for ever', () =>
     await flooder.close();
     await world.sleep(1_000);
     for (const { received } of stations) expect(received.length).toBeLessThan(20_001);
-  }).then(() => {}));
+  }).then(() => {}),
+);
 
 it('a node opens a link to a neighbour that connected just before it chose its links', () =>
   inWorld({ seed: 6 }, async (world) => {

@@ -146,7 +146,7 @@ it('thousands of short-lived offers do not use up the hints for later ones', { t
   });
 });
 
-it('no node learns an offer before a tag that was added earlier', async () => {
+it('no node learns an offer before a tag that was added earlier', { tags: 'slow' }, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, server } = await start(world);
     await delayAnnouncements(world, server);

@@ -110,7 +110,9 @@ describe('the overlay', { timeout: 120_000 }, () => {
       expect(seen.size).toBeLessThan(members.length);
     }));
 
-  it('ends the idle links to a hung peer without waiting for the timeout of unused connections', async () => {
+  it('ends the idle links to a hung peer without waiting for the timeout of unused connections', {
+    tags: 'slow',
+  }, async () => {
     await inWorld({ seed: 'hung hub' }, async (world) => {
       // The transport alone would need four minutes.
       const nodes = await startCluster(world, 30, { silenceMs: 20_000 });

@@ -4,7 +4,9 @@ import { inWorld } from '../sim/cluster.ts';
 import { startAcquaintedNodes } from './index.ts';
 
 describe('nodes that share the memory of their catalogs', () => {
-  it('bring a node that joins up to date with one copy of the catalog, and notice that another one has crashed', async () => {
+  it('bring a node that joins up to date with one copy of the catalog, and notice that another one has crashed', {
+    tags: 'slow',
+  }, async () => {
     await inWorld({ seed: 'acquainted' }, async (world) => {
       const hosts = Array.from({ length: 100 }, (_, index) => world.host(`n${index}`));
       await startAcquaintedNodes(

@@ -74,7 +74,7 @@ describe('reconciliation', () => {
     await fc.assert(fc.property(pairs, ([a, b]) => void expectFound(a, b)));
   });
 
-  it('ends in time, however the ids are distributed', () => {
+  it('ends in time, however the ids are distributed', { tags: 'slow' }, () => {
     const at = version(0);
     const count = 5_000;
     const evenly = Array.from({ length: count }, (_, index) => peerAt(index >> 8, index & 255));

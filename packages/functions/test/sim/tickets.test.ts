@@ -144,22 +144,26 @@ describe('with an asynchronous check of the caller', () => {
     }));
 });
 
-it('a call is judged by a tag that was added just before it, also while announcements are delayed', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { server, client } = await startNodes(world, 'server', 'client');
-    server.functions.handler(Read, () => 1, { requireIf: (caller) => caller.hasTag('reader') });
-    const read = client.functions.caller(Read);
-    client.discovery.addTags(...Array.from({ length: 300 }, (_, index) => `tag ${index}`));
-    await expect(read(0)).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
-    // These changes use up the burst for large entries.
-    for (let index = 0; index < 250; index++) {
-      client.discovery.addTags(`other ${index}`);
-      await client.discovery.pendingAnnouncement;
-    }
-    client.discovery.addTags('reader');
-    await expect(read(0, { timeoutMs: 50 })).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
-    expect(await read(0)).toBe(1);
-  }));
+it(
+  'a call is judged by a tag that was added just before it, also while announcements are delayed',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { server, client } = await startNodes(world, 'server', 'client');
+      server.functions.handler(Read, () => 1, { requireIf: (caller) => caller.hasTag('reader') });
+      const read = client.functions.caller(Read);
+      client.discovery.addTags(...Array.from({ length: 300 }, (_, index) => `tag ${index}`));
+      await expect(read(0)).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
+      // These changes use up the burst for large entries.
+      for (let index = 0; index < 250; index++) {
+        client.discovery.addTags(`other ${index}`);
+        await client.discovery.pendingAnnouncement;
+      }
+      client.discovery.addTags('reader');
+      await expect(read(0, { timeoutMs: 50 })).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
+      expect(await read(0)).toBe(1);
+    }),
+);
 
 it('a call that has left a slow queue does not go back after the ticket of that handler has expired', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -5,7 +5,7 @@ import type { Applier } from '@mosaik/state-machine/applier';
 import { describe, expect, it } from 'vitest';
 import { openLog, restoreFrom } from '../../src/member/incarnation/log-recovery.ts';
 
-it('opens a log with more small entries than a function can have arguments', async () => {
+it('opens a log with more small entries than a function can have arguments', { tags: 'slow' }, async () => {
   const options = { group: groupId('small entries'), peer: 'a'.repeat(64) as PeerId, runtime: systemRuntime };
   const log = await memory().open(options);
   const data = new Uint8Array(8);

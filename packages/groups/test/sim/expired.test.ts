@@ -44,14 +44,15 @@ describe('a member whose session has expired while it was suspended', () => {
       }),
   );
 
-  it('executes an earlier command once if it catches up by entries', () =>
+  it('executes an earlier command once if it catches up by entries', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const { group, suspend } = await start(world, 'entries');
       const call = group.execute({ put: 'x', value: 1 });
       await world.sleep(1);
       await suspend();
       expect(await call).toMatchObject(WRITTEN);
-    }));
+    }),
+  );
 
   it('reports that an earlier command may be applied if it catches up by a snapshot', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -93,14 +93,18 @@ describe('an idle group whose leader loses power', () => {
     ));
 });
 
-it('an idle leader that is cut off steps down within five seconds, also if it watches other nodes than its followers', () =>
-  eachSeed({ count: 3, long: 100 }, (seed) =>
-    inWorld({ seed }, async (world) => {
-      const { leader } = await startInLargeNetwork(world);
-      world.faults.isolate(leader.host);
-      await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 5_000, everyMs: 50 });
-    }),
-  ));
+it(
+  'an idle leader that is cut off steps down within five seconds, also if it watches other nodes than its followers',
+  { tags: 'slow' },
+  () =>
+    eachSeed({ count: 3, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { leader } = await startInLargeNetwork(world);
+        world.faults.isolate(leader.host);
+        await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 5_000, everyMs: 50 });
+      }),
+    ),
+);
 
 describe('an idle group with learners', () => {
   it.each(['leader', 'voter', 'learner'] as const)('ends all bonds with a %s that loses power', (role) =>

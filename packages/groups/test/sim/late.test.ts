@@ -66,7 +66,7 @@ async function untilCaughtUp(world: World, late: Node, nodes: readonly Node[]): 
 
 describe('a late member', () => {
   // Fetching the snapshot takes longer than later entries are kept. Without the lease, the next entries would be pruned everywhere each time.
-  it('catches up although the log grows faster than it fetches the state', async () => {
+  it('catches up although the log grows faster than it fetches the state', { tags: 'slow' }, async () => {
     const tookMs: number[] = [];
     await eachSeed({ count: 1, long: 50, share: 0.05 }, (seed) =>
       inWorld({ seed: `late ${seed}` }, async (world) => {
@@ -81,7 +81,7 @@ describe('a late member', () => {
   });
 
   // Shows the purpose of the option, and that the test above would notice its absence.
-  it('would not catch up without the entries that are kept for it', () =>
+  it('would not catch up without the entries that are kept for it', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, late } = await laden(world, {
         bytesPerSecond: 400_000,
@@ -90,14 +90,16 @@ describe('a late member', () => {
       await underLoad(world, nodes[1] as Node, () => world.sleep(5_000));
       expect(late.group.stats.snapshotsFetched).toBeGreaterThan(1);
       expect(hasCaughtUp(late, nodes)).toBe(false);
-    }));
+    }),
+  );
 
-  it('catches up although each chunk takes longer than the timeout', () =>
+  it('catches up although each chunk takes longer than the timeout', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, late } = await laden(world, { bytesPerSecond: 100_000 });
       console.log(`caught up after ${(await untilCaughtUp(world, late, nodes)).toFixed(0)} ms`);
       expect(late.group.stats.snapshotsFetched).toBe(1);
-    }));
+    }),
+  );
 
   it.runIf(isLongSimulation)(
     'keeps its leases during a long restore, and does not fetch entries for which it has no room',

@@ -133,7 +133,9 @@ describe('members that leave at about the same time', () => {
   );
 });
 
-it('a learner that closes together with its leader does not wait for an entry that follows its removal', async () => {
+it('a learner that closes together with its leader does not wait for an entry that follows its removal', {
+  tags: 'slow',
+}, async () => {
   for (let seed = 1; seed <= 20; seed++)
     await inWorld({ seed }, async (world) => {
       const nodes = await startCluster(world, 4);

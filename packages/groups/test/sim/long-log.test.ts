@@ -26,17 +26,21 @@ async function startSmall(world: World, snapshotEvery?: number) {
   return { group, other, put, late };
 }
 
-it('a new member of a small, often written group fetches a snapshot instead of the whole log', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { put, late } = await startSmall(world);
-    await put(500, 4_000, 200);
-    const bytesBefore = world.stats.bytes;
-    const joined = await join(late);
-    await joined.query({ get: 'only' }, 'strong');
-    expect(joined.stats.snapshotsFetched).toBe(1);
-    // The log has 2 MB.
-    expect(world.stats.bytes - bytesBefore).toBeLessThan(600_000);
-  }));
+it(
+  'a new member of a small, often written group fetches a snapshot instead of the whole log',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { put, late } = await startSmall(world);
+      await put(500, 4_000, 200);
+      const bytesBefore = world.stats.bytes;
+      const joined = await join(late);
+      await joined.query({ get: 'only' }, 'strong');
+      expect(joined.stats.snapshotsFetched).toBe(1);
+      // The log has 2 MB.
+      expect(world.stats.bytes - bytesBefore).toBeLessThan(600_000);
+    }),
+);
 
 it('a group takes one early snapshot after a burst, and none after a few further writes', () =>
   inWorld({ seed: 1 }, async (world) => {

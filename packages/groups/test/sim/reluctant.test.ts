@@ -72,11 +72,15 @@ it(
     }),
 );
 
-it('a reluctant leader does not transfer leadership to a member that reaches no majority', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { nodes } = await withOneNormal(world, 5);
-    const [hub, ...others] = nodes as [Node, ...Node[]];
-    world.faults.partition(...others.map(({ host }) => [host]));
-    await world.sleep(30_000);
-    expect(await slowestMs(world, hub)).toBeLessThan(500);
-  }));
+it(
+  'a reluctant leader does not transfer leadership to a member that reaches no majority',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes } = await withOneNormal(world, 5);
+      const [hub, ...others] = nodes as [Node, ...Node[]];
+      world.faults.partition(...others.map(({ host }) => [host]));
+      await world.sleep(30_000);
+      expect(await slowestMs(world, hub)).toBeLessThan(500);
+    }),
+);

@@ -120,32 +120,36 @@ it('restored members use no term twice, even after a start with clocks that were
     expect(await restart(0, 0, 1)).not.toBe(lostTerm);
   }));
 
-it('members that are restored from backups of different times reach the same state, and keep all later writes', () =>
-  eachSeed({ count: 8, long: 1_000 }, (seed) =>
-    inWorld({ seed }, async (world) => {
-      const below = (limit: number): number => Math.floor(world.runtime.random() * limit);
-      const machines = new Machines(world);
-      await machines.start(...ALL);
-      const before = await machines.write(0, 1);
-      const copies: DiskCopy[] = [];
-      for (const index of ALL) {
-        const stopped = [[], [index], ALL][below(3)]!;
-        machines.kill(...stopped);
-        copies.push(machines.disks[index]!.copy());
-        await machines.start(...stopped);
-        await machines.write(below(3), below(8));
-      }
-      machines.kill(...ALL);
-      for (const index of ALL) machines.disks[index]!.restore(copies[index]!);
-      const last = below(3);
-      await machines.start(...ALL.filter((index) => index !== last));
-      const delayMs = [0, below(300), below(2_000)][below(3)]!;
-      const third = world.sleep(delayMs).then(() => machines.start(last));
-      const later = await machines.write((last + 1) % 3, below(12));
-      await third;
-      expect(await machines.keys()).toEqual(expect.arrayContaining([...before, ...later]));
-    }),
-  ));
+it(
+  'members that are restored from backups of different times reach the same state, and keep all later writes',
+  { tags: 'slow' },
+  () =>
+    eachSeed({ count: 8, long: 1_000 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const below = (limit: number): number => Math.floor(world.runtime.random() * limit);
+        const machines = new Machines(world);
+        await machines.start(...ALL);
+        const before = await machines.write(0, 1);
+        const copies: DiskCopy[] = [];
+        for (const index of ALL) {
+          const stopped = [[], [index], ALL][below(3)]!;
+          machines.kill(...stopped);
+          copies.push(machines.disks[index]!.copy());
+          await machines.start(...stopped);
+          await machines.write(below(3), below(8));
+        }
+        machines.kill(...ALL);
+        for (const index of ALL) machines.disks[index]!.restore(copies[index]!);
+        const last = below(3);
+        await machines.start(...ALL.filter((index) => index !== last));
+        const delayMs = [0, below(300), below(2_000)][below(3)]!;
+        const third = world.sleep(delayMs).then(() => machines.start(last));
+        const later = await machines.write((last + 1) % 3, below(12));
+        await third;
+        expect(await machines.keys()).toEqual(expect.arrayContaining([...before, ...later]));
+      }),
+    ),
+);
 
 it('a member reports lost commands although it has pruned the entries at which the restored logs end', () =>
   inWorld({ seed: 1 }, async (world) => {

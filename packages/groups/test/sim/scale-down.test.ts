@@ -55,7 +55,7 @@ it.for([
   { latencyMs: 60, syncMs: 50, spreadMs: 2_000 },
 ])(
   'the learners continue a group on disk whose voters all close, with %o',
-  { timeout: 600_000 },
+  { tags: 'slow', timeout: 600_000 },
   ({ stallMs = 0, spreadMs = 0, latencyMs = 1, syncMs }) =>
     eachSeed({ count: 1, long: 25 }, (seed) =>
       inWorld({ seed, network: { latencyMs } }, async (world) => {

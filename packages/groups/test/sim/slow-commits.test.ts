@@ -43,7 +43,7 @@ describe('a command that takes longer than the wait budget', () => {
       expect(follower.group.stats.leaderChanges).toBe(leaderChanges);
     }));
 
-  it('reaches a new member that needs minutes for it', () =>
+  it('reaches a new member that needs minutes for it', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const nodes = await startCluster(world, 3);
       const [leader] = await formed(world, nodes);
@@ -57,7 +57,8 @@ describe('a command that takes longer than the wait budget', () => {
       const late = await startNode(world, 'late', { bootstrap: ['sim://n0'] });
       const { applied } = leader.group.stats.log;
       await world.until(() => late.group.stats.log.applied >= applied, { withinMs: 100_000 });
-    }));
+    }),
+  );
 
   it('enters the log once while the disks of a majority are blocked', () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -43,7 +43,9 @@ async function splitVote(world: World): Promise<{ split: Split; rest: Node[] }> 
 
 describe('a split vote', () => {
   // Without `SecondTries` it takes from 590 to 1,053 ms, and in half of the cases more than 750.
-  it('is repeated soon, and a leader is elected well before another election timeout', async () => {
+  it('is repeated soon, and a leader is elected well before another election timeout', {
+    tags: 'slow',
+  }, async () => {
     const tookMs: number[] = [];
     for (let seed = 1; seed <= SEEDS; seed++)
       await inWorld({ seed: `split ${seed}` }, async (world) => {

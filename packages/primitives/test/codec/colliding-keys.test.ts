@@ -62,7 +62,7 @@ describe.each([
     expect(() => decodeCbor(mapOf(keys))).toThrow(DecodeError);
   });
 
-  it('are rejected by the encoder, because receivers would reject them', () => {
+  it('are rejected by the encoder, because receivers would reject them', { tags: 'slow' }, () => {
     expect(() => encodeCbor(new Set(keys))).toThrow(EncodeError);
     expect(() => encodeCbor({ nested: [new Map(keys.map((key) => [key, 1]))] })).toThrow(EncodeError);
   });

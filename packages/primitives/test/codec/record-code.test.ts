@@ -94,7 +94,9 @@ describe('generated code for records', () => {
     );
   });
 
-  it('reads the same values and reports the same errors as the general code, if bytes change or are missing', async () => {
+  it('reads the same values and reports the same errors as the general code, if bytes change or are missing', {
+    tags: 'slow',
+  }, async () => {
     const changes = fc.array(fc.record({ at: fc.nat(), byte: fc.nat(255) }), { maxLength: 2 });
     const bounds = fc.record({ missing: fc.nat(9), maxItems: fc.nat(30) });
     await fc.assert(

@@ -228,7 +228,7 @@ it('a disconnected worker aborts its jobs in time although its timers wait behin
     expect(signal.aborted).toBe(true);
   }));
 
-it('a worker keeps its lease while its results wait for a narrow link', () =>
+it('a worker keeps its lease while its results wait for a narrow link', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const Images = queue<number, Uint8Array>('images');
     const [near, far] = [await startNode(world, 'a'), await startNode(world, 'b')];
@@ -240,7 +240,8 @@ it('a worker keeps its lease while its results wait for a narrow link', () =>
     const jobs = await producer.addAll(Array.from({ length: 200 }, (_, data) => ({ data })));
     await Promise.all(jobs.map((job) => job.result()));
     expect(runs).toBe(200);
-  }));
+  }),
+);
 
 it('a node hardly wakes more often while a long job is active', () =>
   onNode(async ({ queues }, world) => {

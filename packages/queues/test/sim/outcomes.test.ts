@@ -66,13 +66,17 @@ async function startBehindSlowConnection(world: World) {
 
 const SLOW = { seed: 1, network: { bytesPerSecond: 4_000_000 } };
 
-it('a closing worker waits for its results while a slow connection keeps delivering them', () =>
-  inWorld(SLOW, async (world) => {
-    const { tasks, worker, release } = await startBehindSlowConnection(world);
-    release();
-    await worker.close();
-    expect(tasks.counts.completed).toBe(COUNT);
-  }));
+it(
+  'a closing worker waits for its results while a slow connection keeps delivering them',
+  { tags: 'slow' },
+  () =>
+    inWorld(SLOW, async (world) => {
+      const { tasks, worker, release } = await startBehindSlowConnection(world);
+      release();
+      await worker.close();
+      expect(tasks.counts.completed).toBe(COUNT);
+    }),
+);
 
 it('a closing worker stops waiting for its results after a second without a recorded one', () =>
   inWorld(SLOW, async (world) => {

@@ -48,7 +48,7 @@ describe('a backoff function', () => {
   );
 });
 
-it('a job without a backoff is tried more than a thousand times', () =>
+it('a job without a backoff is tried more than a thousand times', { tags: 'slow' }, () =>
   onNode(async ({ queues }, world) => {
     const tasks = await queues.open(
       queue<string, number>('tasks', { attempts: 2_000, backoff: { baseMs: 0 } }),
@@ -59,7 +59,8 @@ it('a job without a backoff is tried more than a thousand times', () =>
     });
     const job = await tasks.add('x');
     await world.until(() => tasks.get(job.id)?.state === 'completed', { withinMs: 600_000 });
-  }));
+  }),
+);
 
 it('a queue refuses arguments of the wrong type', () =>
   onNode(async ({ queues }) => {
@@ -281,17 +282,21 @@ describe('a job', () => {
     }),
   );
 
-  it('of a backlog keeps the worker that can read it busy, although an idle one cannot', () =>
-    onNode(async ({ queues }, world) => {
-      collectAlerts();
-      const before = await queues.open(queue('tasks', { schema: z.string() }));
-      const after = await queues.open(queue('tasks', { schema: z.number() }));
-      before.work(() => {}, { concurrency: 10 });
-      after.work(() => world.sleep(100), { concurrency: 5 });
-      await after.addAll(Array.from({ length: 300 }, (_, data) => ({ data })));
-      // The worker alone would need 6 s.
-      await world.until(() => after.counts.completed === 300, { withinMs: 15_000 });
-    }));
+  it(
+    'of a backlog keeps the worker that can read it busy, although an idle one cannot',
+    { tags: 'slow' },
+    () =>
+      onNode(async ({ queues }, world) => {
+        collectAlerts();
+        const before = await queues.open(queue('tasks', { schema: z.string() }));
+        const after = await queues.open(queue('tasks', { schema: z.number() }));
+        before.work(() => {}, { concurrency: 10 });
+        after.work(() => world.sleep(100), { concurrency: 5 });
+        await after.addAll(Array.from({ length: 300 }, (_, data) => ({ data })));
+        // The worker alone would need 6 s.
+        await world.until(() => after.counts.completed === 300, { withinMs: 15_000 });
+      }),
+  );
 
   it('that is old is offered again a second after the free workers have refused it', () =>
     onNode(async ({ queues }, world) => {

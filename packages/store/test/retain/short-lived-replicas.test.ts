@@ -36,7 +36,7 @@ it('a mirror copies new logs while earlier replicas do not answer', () =>
     expect(data.sort((a, b) => a - b)).toEqual(range(0, 30));
   }));
 
-it('a replay catches up while some replica is always new and unreachable', () =>
+it('a replay catches up while some replica is always new and unreachable', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
     await node.store.retain(Numbers, { storage: memory(), mirror: true });
@@ -47,7 +47,8 @@ it('a replay catches up while some replica is always new and unreachable', () =>
     expect(world.now - startMs).toBeLessThan(45_000);
     expect(data).toEqual(expect.arrayContaining(range(0, 9)));
     await clients;
-  }));
+  }),
+);
 
 it('a replay that has waited for a second replica also waits for a third that appears with it', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -6,7 +6,9 @@ import { expect, it } from 'vitest';
 import { memory, type Replay } from '../../src/index.ts';
 import { inWorld, startNode, startNodes, takeData } from '../support/cluster.ts';
 
-it('a replica lets other events run while it verifies the tickets of many readers again', async () => {
+it('a replica lets other events run while it verifies the tickets of many readers again', {
+  tags: 'slow',
+}, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { server } = await startNodes(world, 'server');
     let verify = (): boolean => true;

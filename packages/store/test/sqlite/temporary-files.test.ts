@@ -17,7 +17,9 @@ function temporaryFilesIn(folder: string): Disposable {
   return { [Symbol.dispose]: () => choose('') };
 }
 
-it('a store removes old blocks without temporary files, which a container may not allow', async () => {
+it('a store removes old blocks without temporary files, which a container may not allow', {
+  tags: 'slow',
+}, async () => {
   await using place = createPlace();
   const folder = `${place.path}.temporary`;
   using _chosen = temporaryFilesIn(folder);

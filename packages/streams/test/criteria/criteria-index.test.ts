@@ -31,7 +31,7 @@ function createIndex() {
 }
 
 describe('an index of criteria', () => {
-  it('finds each matching subscriber once, while subscribers come and go', async () => {
+  it('finds each matching subscriber once, while subscribers come and go', { tags: 'slow' }, async () => {
     const steps = fc.array(fc.tuple(fc.nat(7), data), { minLength: 20, maxLength: 40 });
     const property = fc.property(fc.array(queries, { minLength: 1, maxLength: 6 }), steps, (all, toggles) => {
       const { index, select } = createIndex();

@@ -73,7 +73,7 @@ describe('the effort of a check', () => {
     expect(result.steps).toBeLessThan(100_000);
   });
 
-  it('does not grow the stack: 50,000 operations on one key', async () => {
+  it('does not grow the stack: 50,000 operations on one key', { tags: 'slow' }, async () => {
     const history = await record({ clients: 5, operations: 50_000, keys: 1 });
     expect(checkLinearizable(kvMapModel<number>(), history.operations).type).toBe('linearizable');
   });

@@ -4,6 +4,7 @@
 export type * from './definition.ts';
 export { define } from './definition.ts';
 export type * from './migration.ts';
+export { onRenewalGrid } from './renewal-grid.ts';
 export type * from './replica/changes/change-feed.ts';
 export type * from './replica/changes/change-subscription.ts';
 export { sendInParts } from './replica/send-in-parts.ts';

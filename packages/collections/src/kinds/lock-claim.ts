@@ -15,6 +15,7 @@ import {
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { WriteCondition, Writer } from '../definition.ts';
+import { onRenewalGrid } from '../renewal-grid.ts';
 import { throwLater } from '../replica/end-later.ts';
 import type { QueueStore } from '../state/queue-store.ts';
 import { lockRules } from './lock-rules.ts';
@@ -50,11 +51,6 @@ const NO_VALUE = new Uint8Array(0);
 const RETRY_MS = 1_000;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
-/**
- * Renewals are due at multiples of this fraction of a lease, so that those of many locks share packets. They are never delayed for it. Four steps
- * are a little shorter than the interval of renewals, so a timer that fires early does not move the next renewal by a whole step.
- */
-const GRID_SHARE = 0.08;
 
 interface LockClaimOptions extends WaitOptions {
   readonly leaseMs: number;
@@ -240,9 +236,8 @@ export class LockClaim implements HeldLock {
       return;
     }
     this.#expiry = runtime.setTimer(leftMs, () => this.#expire(), { isUrgent: true });
-    const dueMs = sentAtMs + this.#leaseMs / RENEWALS;
-    const earlyMs = dueMs % Math.ceil(GRID_SHARE * this.#leaseMs);
-    const delayMs = Math.max(0, dueMs - earlyMs - runtime.now());
+    const dueMs = onRenewalGrid(sentAtMs + this.#leaseMs / RENEWALS, this.#leaseMs);
+    const delayMs = Math.max(0, dueMs - runtime.now());
     this.#renewal = runtime.setTimer(delayMs, () => void untraced(() => this.#renew(this.signal)));
   }
 

@@ -1,4 +1,10 @@
-import { type CompletedJob, type JobStore, type Writer, workerKey } from '@mosaik/collections/extension';
+import {
+  type CompletedJob,
+  type JobStore,
+  onRenewalGrid,
+  type Writer,
+  workerKey,
+} from '@mosaik/collections/extension';
 import { type Semaphore, sleep, type Timer, type TurnBudget, untraced, yieldNow } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
@@ -10,8 +16,6 @@ const JOB_BYTES = 20;
 const GRACE_MS = 250;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
-/** Renewals are due at multiples of this fraction of a lease, so that those of many queues share packets. Locks use the same times. */
-const GRID_SHARE = 0.08;
 /** Delay after a renewal that could not be sent. */
 const RENEW_AGAIN_MS = 100;
 /** Maximum capacity that one command adds, because later commands wait while the members assign jobs. Renewals add the rest. */
@@ -239,7 +243,7 @@ export class WorkerLease {
     this.#validUntilWallMs = sentAtWallMs + leaseMs;
     const nowMs = runtime.now();
     const dueMs = nowMs + Math.min(leaseMs / RENEWALS, (this.#validUntilMs - nowMs) / 2);
-    this.#renewsAtMs = dueMs - (dueMs % Math.ceil(GRID_SHARE * leaseMs));
+    this.#renewsAtMs = onRenewalGrid(dueMs, leaseMs);
     this.#setTimers();
   }
 

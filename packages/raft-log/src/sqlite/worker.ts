@@ -24,7 +24,7 @@ type OwnWork = { readonly log: number } & LogWork;
 
 /** A full disk is tried again after this time, in ms. */
 const RETRY_MS = 1_000;
-/** Fraction of the stalled logs that is tried then. They take turns, because they may be on different disks. */
+/** Fraction of the stalled logs that each retry covers. They take turns, because they may be on different disks. */
 const RETRIED_SHARE = 1 / 5;
 /** Smaller buffers are copied, because the time of a message grows with the square of the number of its transferred buffers. */
 const TRANSFERRED_BYTES_MIN = 1_024;

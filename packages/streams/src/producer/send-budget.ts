@@ -12,7 +12,7 @@ const SENDING_MS = 15;
 /** Numbers of datums between two readings of the clock. They double after a pause, because the application may take milliseconds for a datum. */
 const CLOCK_EVERY_MIN = 4;
 const CLOCK_EVERY = 128;
-/** The first of these numbers after a turn that has run out of time. */
+/** Number of datums until the first reading of the clock after a turn that has run out of time. */
 const CLOCK_EVERY_SLOW = 1;
 /** A loop of sends needs a few microtasks for each datum. After this number without one, it probably waits for something else. */
 const IDLE_MICROTASKS = 4;

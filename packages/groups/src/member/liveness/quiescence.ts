@@ -15,7 +15,7 @@ const QUIET_LOOKS = 10;
 const LOOKS_AFTER_PAUSE = 3;
 /** Minimum duration of a rest after which the next ones may begin early, in ms. A busy group would otherwise rest between its commands. */
 const LONG_REST_MS = 1_000;
-/** Number of these early rests. One event often takes several commands, such as adding a job and completing it. */
+/** Number of early rests after a long one. One event often takes several commands, such as adding a job and completing it. */
 const EARLY_RESTS = 3;
 /** Number of rest periods without a message from the leader after which a follower checks for it. */
 const RESTS_MISSED = 3;
@@ -52,7 +52,7 @@ function presentFollowers({ replica, manager }: Components) {
  * Safety does not depend on ticks. Liveness requires that ticks resume when they are needed, which follows from these rules:
  *
  * - A leader rests only while all members of its configuration are connected and up to date, except for members that have been away for a
- *   while. A member whose disk has stalled need not be up to date, because its next finished write wakes it. The leader notifies each of them.
+ *   while. It notifies each of them. A member whose disk has stalled need not be up to date, because its next finished write wakes it.
  * - Any event wakes a resting member.
  * - A member that wakes notifies the members with which it rests.
  * - A member wakes when such a bond ends, or when discovery suspects the peer.
@@ -114,7 +114,7 @@ export class Quiescence {
     const isEarly =
       works.replica.status.lastIndex > this.#restedAtIndex &&
       this.#isDone(works) &&
-      // Such a follower receives further entries only with the ticks.
+      // A follower with a stalled disk may receive further entries only with the ticks.
       !presentFollowers(works).some(({ id }) => this.#hasStalledDisk(id));
     if (!isEarly && this.#idleChecks < QUIET_LOOKS) return false;
     this.#idleChecks = 0;

@@ -9,21 +9,19 @@ import {
   toError,
   withTimeout,
 } from '@mosaik/primitives';
-import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
+import { type Address, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
 import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { Finder } from '../finders/finder.ts';
 import { BootstrapAnswers } from './bootstrap-answers.ts';
 import { BootstrapDials } from './bootstrap-dials.ts';
-import { backoffMsAfter, RETRY_MS, retryMsAmong } from './bootstrap-interval.ts';
+import { backoffMsAfter, maxDelayMsAfter, RETRY_MS, retryMsAmong } from './bootstrap-interval.ts';
 import { type FoundNodes, findNodes } from './find-nodes.ts';
 
 const MAX_DIAL_MS = 3_000;
 const MIN_DIAL_MS = 400;
 /** Time limit of every second dial of a node that cannot join, because its connection or its processor may be slow. */
 const SLOW_DIAL_MS = 10_000;
-/** Maximum interval between dials of an address that refuses this node. Each of them costs the other node a handshake. */
-const MAX_REFUSED_MS = 5_000;
 /** Time after connecting within which the catalogs are compared. */
 const SETTLE_MS = 1_000;
 /**
@@ -333,7 +331,7 @@ export class Bootstrap {
     const pauseMs = Math.max(this.#backoffMs, retryMs > RETRY_MS ? scope.runtime.random() * retryMs : 0);
     if (pauseMs > 0) setNewest(this.#pausedUntilMs, address, scope.runtime.now() + pauseMs, FAILED_MAX);
     // A proxy refuses in the same way while its node is down. When that node is back, it depends on the holders, see `RETRY_MS`.
-    const refusedMs = thrown instanceof NotAdmittedError && !isHolder() ? MAX_REFUSED_MS : 0;
+    const refusedMs = isHolder() ? 0 : maxDelayMsAfter(thrown);
     const count = (this.#failures.get(address)?.count ?? 0) + 1;
     const delayMs = Math.min(Math.max(this.#retry.maxDelayMs, refusedMs), RETRY_MS * 2 ** count);
     if (delayMs === 0) this.#failures.delete(address);

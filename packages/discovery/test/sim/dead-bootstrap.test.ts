@@ -26,6 +26,21 @@ async function afterOutage(world: World, others: number, beforeCrash?: (nodes: r
   return { seed, nodes, dialsIn };
 }
 
+it('a node dials rarely at a bootstrap address whose node has another peer id', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [seed, other] = [await startNode(world.host('seed')), await startNode(world.host('other'))];
+    const { transport } = await startNode(world.host('dialler'), {
+      bootstrap: seed.transport.local.addresses.value.map((address) =>
+        address.replace(seed.discovery.me.peer, other.discovery.me.peer),
+      ),
+    });
+    await world.sleep(20_000);
+    const connect = vi.spyOn(transport, 'connect');
+    await world.sleep(20_000);
+    expect(connect.mock.calls.length).toBeGreaterThanOrEqual(3);
+    expect(connect.mock.calls.length).toBeLessThanOrEqual(5);
+  }));
+
 describe('a bootstrap address that has been down for minutes', () => {
   it('is dialled every few seconds in a network without groups, and its node joins when it returns', () =>
     inWorld({ seed: 1 }, async (world) => {

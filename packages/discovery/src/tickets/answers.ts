@@ -17,6 +17,8 @@ import type { TicketPeriod, TicketRules, TicketValidity } from './rules.ts';
 export const ANSWER_MS = 5_000;
 /** Time after which a ticket is checked again if the rules have failed, in ms. */
 const RETRY_MS = 10_000;
+/** These checks begin early, at multiples of this time in ms. Each such time makes all users of the rules review all of their peers. */
+const RETRY_GRID_MS = 1_000;
 /** Maximum number of peers whose answers are remembered for each set of rules. */
 const PEERS_MAX = 16_384;
 
@@ -123,7 +125,7 @@ export class TicketAnswers {
     onError(
       new Error(`the ticket rules "${this.#rules.signature}" have failed: ${cause.message}`, { cause }),
     );
-    return { kind: 'failed', untilMs: wallNow() + RETRY_MS };
+    return { kind: 'failed', untilMs: Math.floor((wallNow() + RETRY_MS) / RETRY_GRID_MS) * RETRY_GRID_MS };
   }
 }
 

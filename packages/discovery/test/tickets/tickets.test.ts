@@ -74,6 +74,23 @@ describe('ticket rules', () => {
       await world.until(() => refusal() === undefined, { withinMs: 11_000 });
     }));
 
+  it('that have thrown within the same second run again together', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { a, b } = await loggedPair(world);
+      await world.sleep(1_010 - (a.discovery.wallNow() % 1_000));
+      const callsAtMs: number[] = [];
+      const isValid = (): boolean => {
+        callsAtMs.push(world.now);
+        throw new Error('no database');
+      };
+      for (const signature of ['test/1', 'test/2']) {
+        follow(a.discovery, b.discovery, { signature, isValid });
+        await world.sleep(400);
+      }
+      await world.until(() => callsAtMs.length === 4);
+      expect(callsAtMs[3]).toBeCloseTo(callsAtMs[2] as number, -1);
+    }));
+
   it('report the error of a listener that throws when an answer has arrived', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { a, b, lines } = await loggedPair(world);

@@ -40,6 +40,8 @@ export interface DetectorHost {
   spare(peer: PeerId): void;
   /** Reports new evidence about a peer. */
   report(peer: PeerId, liveness: Liveness): void;
+  /** Called at least once in each probe interval and every 4 s, while the process is awake. Other periodic work then needs no timer. */
+  beforeSleep?(): void;
 }
 
 /**

@@ -22,6 +22,8 @@ const RECHECK_FACTOR_MAX = 8;
 /** Each of the two phases of a probe lasts for at least this part of the round trip to its peer, up to the time in ms. */
 const DISTANT_ROUND_TRIPS = 0.75;
 const DISTANT_TIMEOUT_MS_MAX = 3_000;
+/** Longest sleep, however rare the probes are, because the host does its periodic work in between. */
+const SLEEP_MS_MAX = 4_000;
 
 /** The loss of the connection to a process. */
 interface Loss {
@@ -204,7 +206,8 @@ class SwimDetector implements Detector {
     const isWaiting = !this.#suspicions.isCalm;
     const longestMs = isWaiting ? probeTimeoutMs / 2 : probeIntervalMs;
     const delayMs = Math.max(0, this.#schedule.nextMs - this.#host.runtime.now());
-    this.#watch.schedule(Math.min(longestMs, delayMs), () => this.#step());
+    this.#watch.schedule(Math.min(longestMs, delayMs, SLEEP_MS_MAX), () => this.#step());
+    this.#host.beforeSleep?.();
   }
 
   #step(): void {

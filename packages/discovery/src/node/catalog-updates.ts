@@ -1,4 +1,4 @@
-import { type EventSource, jitter, type PeerId, type Runtime, type Scope } from '@mosaik/primitives';
+import type { EventSource, PeerId, Runtime } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { peerInfo } from '../catalog/peer-info.ts';
@@ -16,8 +16,8 @@ import type { DepartureReason, DiscoveryEvent } from '../events.ts';
 /** Relative change of a round trip above which it is published, provided that it changed by more than 1 ms. */
 const RTT_STEP = 0.2;
 
-/** Interval for reading the round trips to connected peers, and for removing old tombstones. */
-const TIDY_EVERY_MS = 2_000;
+/** Minimum interval for reading the round trips to connected peers, and for removing old tombstones. */
+const TIDY_EVERY_MS = 1_500;
 
 interface UpdatesOptions {
   readonly state: CatalogState;
@@ -33,18 +33,19 @@ interface UpdatesOptions {
 /** Applies changes to the catalog, and reports each of them once: as an event, to the transport, and to the other parts of discovery. */
 export class CatalogUpdates {
   readonly #options: UpdatesOptions;
+  #tidiedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: UpdatesOptions) {
     this.#options = options;
   }
 
-  /** Starts to publish round trips and to remove tombstones that are older than `tombstoneMs`. */
-  start(scope: Scope, tombstoneMs: number): void {
-    const tidy = (): void => {
-      this.readRtts();
-      this.#options.state.removeTombstones(scope.runtime.now() - tombstoneMs);
-    };
-    scope.every(() => jitter(scope.runtime, TIDY_EVERY_MS), tidy);
+  /** Publishes round trips, and removes tombstones that are older than `tombstoneMs`. Call it regularly: a timer would wake an idle node. */
+  tidy(tombstoneMs: number): void {
+    const nowMs = this.#options.runtime.now();
+    if (nowMs - this.#tidiedAtMs < TIDY_EVERY_MS) return;
+    this.#tidiedAtMs = nowMs;
+    this.readRtts();
+    this.#options.state.removeTombstones(nowMs - tombstoneMs);
   }
 
   /** Applies an entry that has passed all checks. */

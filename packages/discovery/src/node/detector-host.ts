@@ -7,13 +7,14 @@ import type { EntryVersion } from '../entry/peer-entry.ts';
 import type { PlannedDisconnects } from './planned-disconnects.ts';
 
 interface DetectorHostOptions
-  extends Pick<DetectorHost, 'scope' | 'spread' | 'declareDead' | 'refute' | 'spare' | 'report'> {
+  extends Pick<DetectorHost, 'spread' | 'declareDead' | 'refute' | 'spare' | 'report'> {
   readonly scope: Scope;
   readonly transport: Transport;
   readonly state: CatalogState;
   readonly probes: Probes;
   readonly releases: PlannedDisconnects;
   readonly ownVersion: () => EntryVersion;
+  readonly beforeSleep: () => void;
 }
 
 /** Creates the interface through which the failure detector uses the rest of discovery. */
@@ -37,6 +38,7 @@ export function detectorHost(options: DetectorHostOptions): DetectorHost {
     refute: options.refute,
     spare: options.spare,
     report: options.report,
+    beforeSleep: options.beforeSleep,
   };
 }
 

@@ -199,7 +199,6 @@ export class DiscoveryWiring {
     this.detector.start();
     this.overlay.start();
     this.searches.start();
-    this.updates.start(this.scope, this.settings.tombstoneMs);
   }
 
   #createAnnouncer(): Announcer {
@@ -313,6 +312,7 @@ export class DiscoveryWiring {
       declareDead: (peer, version) => this.updates.addTombstone(peer, version),
       refute: () => this.announcer.announce(),
       spare: (peer) => this.overlay.spare(peer),
+      beforeSleep: () => this.updates.tidy(this.settings.tombstoneMs),
       report: (peer, liveness) => {
         for (const listener of this.livenessListeners) listener({ peer, liveness });
       },

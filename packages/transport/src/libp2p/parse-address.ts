@@ -64,6 +64,11 @@ export function hasOnlyLoopback({
   return listen.length > 0 && addresses.every((address) => isLoopback(parseListenAddress(address)));
 }
 
+/** Whether the addresses of the node follow the network interfaces of its machine. By default, it listens on all of them. */
+export function followsInterfaces({ listen }: Pick<Libp2pTransportOptions, 'listen'>): boolean {
+  return listen?.some((address) => ANY_HOST.test(parseListenAddress(address))) ?? true;
+}
+
 function parse(text: string): Address | undefined {
   const form = text.startsWith('/') ? text : fromHostAndPort(text);
   if (form === undefined) return undefined;

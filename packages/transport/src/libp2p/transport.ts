@@ -61,7 +61,7 @@ import {
   relayLimitsOf,
   type TransportLimits,
 } from './options.ts';
-import { hasOnlyFreePorts, hasOnlyLoopback, parseAddress } from './parse-address.ts';
+import { followsInterfaces, hasOnlyFreePorts, hasOnlyLoopback, parseAddress } from './parse-address.ts';
 import { RelayedConnections, type RelayedConnectionsOptions } from './relay/relayed-connections.ts';
 import { stopNode } from './stop.ts';
 
@@ -114,7 +114,7 @@ export async function createLibp2pTransport(options: Libp2pTransportOptions): Pr
     isOpen,
     node,
   });
-  await transport.start(opened);
+  await transport.start(opened, options);
   return transport;
 }
 
@@ -212,7 +212,7 @@ class Libp2pTransport extends Closable implements Transport {
     return this.#members.events;
   }
 
-  async start({ followFiles }: Pick<OpenedMembership, 'followFiles'>): Promise<void> {
+  async start({ followFiles }: OpenedMembership, options: Libp2pTransportOptions): Promise<void> {
     await followFiles(this.#scope);
     const streams = new StreamLimiter(this.runtime, this.#limits.maxStreamsPerSecond);
     this.#node.addEventListener('connection:open', ({ detail }) => streams.watch(detail));
@@ -228,6 +228,7 @@ class Libp2pTransport extends Closable implements Transport {
     }
     this.#reachability.start();
     this.#readAddresses();
+    if (!followsInterfaces(options)) return;
     // Node has no event for changes of network interfaces.
     this.#scope.every(
       () => jitter(this.runtime, ADDRESSES_EVERY_MS),

@@ -1,4 +1,4 @@
-import { createLog, decodeCbor, encodeCbor, type Scope, toError } from '@mosaik/primitives';
+import { createLog, decodeCbor, encodeCbor, type Scope, type Timer, toError } from '@mosaik/primitives';
 import type { Membership } from './membership.ts';
 import type { Revocation } from './revocation.ts';
 import { AUTHORITIES_MAX, REVOCATIONS_MAX } from './revocations.ts';
@@ -36,12 +36,15 @@ export async function persistRevocations(
     return;
   }
   if (scope.isClosing) return;
-  const saver = new Saver(membership, file);
+  let retry: Timer | undefined;
   const save = (): void => {
     if (!scope.isClosing) scope.spawn('saving revocations', () => saver.save());
   };
+  const saver = new Saver(membership, file, () => {
+    retry?.cancel();
+    if (!scope.isClosing) retry = scope.after(RETRY_EVERY_MS, save);
+  });
   scope.onClose(membership.revocations.subscribe(save));
-  scope.every(RETRY_EVERY_MS, save);
   // Writes once at the start, so that a file that cannot be written is reported early.
   save();
 }
@@ -50,11 +53,13 @@ export async function persistRevocations(
 class Saver {
   readonly #membership: Membership;
   readonly #file: RevocationFile;
+  readonly #retryLater: () => void;
   #saved: readonly Revocation[] | undefined;
   #isSaving = false;
   #isFailing = false;
 
-  constructor(membership: Membership, file: RevocationFile) {
+  constructor(membership: Membership, file: RevocationFile, retryLater: () => void) {
+    this.#retryLater = retryLater;
     this.#membership = membership;
     this.#file = file;
   }
@@ -89,6 +94,7 @@ class Saver {
         RETRY_EVERY_MS / 1_000,
       );
     this.#isFailing = true;
+    this.#retryLater();
   }
 }
 

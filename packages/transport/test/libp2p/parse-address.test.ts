@@ -2,6 +2,7 @@ import { InvalidArgumentError, uniqueId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { toLibp2pPeerId } from '../../src/libp2p/keys.ts';
 import {
+  followsInterfaces,
   hasOnlyFreePorts,
   hasOnlyLoopback,
   parseAddress,
@@ -89,4 +90,12 @@ it('knows whether the system chooses all ports', () => {
   for (const address of ['127.0.0.1:4747', '/ip4/0.0.0.0/tcp/4740', '/ip4/0.0.0.0/tcp/4740/ws'])
     expect(hasOnlyFreePorts({ listen: [...free, address] })).toBe(false);
   expect(hasOnlyFreePorts({ listen: free, announce: ['/ip4/10.0.0.11/tcp/4747'] })).toBe(false);
+});
+
+it('the addresses of a node follow the network interfaces only if it listens on all of them', () => {
+  const fixed = ['127.0.0.1:0', '10.0.0.1', '/ip6/::1/tcp/0/ws'];
+  for (const listen of [[], fixed]) expect(followsInterfaces({ listen })).toBe(false);
+  for (const all of ['0.0.0.0', '[::]:0', '[0:0::0]:0', '/ip4/0.0.0.0/tcp/80/ws'])
+    expect(followsInterfaces({ listen: [...fixed, all] })).toBe(true);
+  expect(followsInterfaces({})).toBe(true);
 });

@@ -24,7 +24,7 @@ export interface ConsumerSettings {
   readonly criteria: unknown;
   readonly onlineWhen: OnlineWhen | undefined;
   readonly backoff: BackoffOptions;
-  /** Whether attempts become rarer while a producer keeps refusing. Not with `maxProducers`, where it would keep the place of another one. */
+  /** Whether attempts become rarer while a producer keeps refusing. */
   readonly slowsWhenRefused: boolean;
   readonly maxProducers: number;
   readonly prefer: ((a: PeerInfo, b: PeerInfo) => number) | undefined;
@@ -65,8 +65,7 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
       `must be a well-formed string of 1 to ${SHARE_CHARACTERS_MAX} characters`,
       share,
     );
-  const slowsWhenRefused = options.backoff === undefined && !Number.isFinite(settings.maxProducers);
-  return { ...settings, slowsWhenRefused };
+  return { ...settings, slowsWhenRefused: options.backoff === undefined };
 }
 
 /** @throws {InvalidArgumentError} when the criteria do not fit into a request to subscribe. */

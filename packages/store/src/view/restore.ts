@@ -1,5 +1,5 @@
 import { DecodeError, equalBytes, type PeerId, toError } from '@mosaik/primitives';
-import type { ViewSnapshot } from '../wire/snapshots.ts';
+import type { SnapshotHead, ViewSnapshot } from '../wire/snapshots.ts';
 import {
   askHeads,
   type Download,
@@ -28,6 +28,8 @@ export interface RestoreOptions extends FetchViewOptions {
   readonly positions: Pick<ViewPositions, 'isBehind'>;
   /** Whether the view needs the current state of another node, because it is new or has met a gap. */
   readonly wantsFresh: boolean;
+  /** Returns whether the view replays the further data of a snapshot instead. */
+  readonly prefersLog: (head: SnapshotHead) => Promise<boolean>;
   /** Returns the peers to ask. */
   readonly peers: () => Promise<readonly PeerId[]>;
   /** Whether a peer is in the catalog. */
@@ -51,7 +53,7 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
   for (let failures = 0; ; await options.untilReplicaKnown()) {
     const held = await askForBest(restore);
     const head = newestOf(usefulOf(options, held))?.head;
-    if (head === undefined) return;
+    if (head === undefined || (await options.prefersLog(head))) return;
     const { download } = restore;
     const from = download?.next ?? 0;
     const isSmall = head.bytes <= SMALL_BYTES_MAX;

@@ -31,7 +31,6 @@ import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { GapRepair } from './gap-repair.ts';
 import { GapReporter } from './gap-reporter.ts';
 import { isEnd, ViewPositions } from './positions.ts';
-import type { RestoreOptions } from './restore.ts';
 import type { ViewSettings } from './settings.ts';
 import { offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
@@ -102,13 +101,14 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#peers = new ViewPeers({
       ...options,
       view: this.id,
+      restore: (snapshot, from, signal) => this.#restore(snapshot, from, signal),
       onRefused: (peer, error) => this.events.emit({ type: 'refused', peer, error }),
     });
     this.#repair = new GapRepair({
       runtime: scope.runtime,
       positions: () => this.#positions,
       self: options.context.reach.self,
-      restore: (positions, signal) => this.#restoreFromPeers(positions, true, signal),
+      restore: (positions, signal) => this.#peers.restoreAtGap(positions, signal),
     });
     const { log } = options.context;
     this.#gaps = new GapReporter({ view: settings.name, stream: definition.name, events: this.events, log });
@@ -222,7 +222,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       await this.#peers.untilReplicaKnown(signal);
       await context.reach.budget.admit();
       const unofferedWaitMs = this.offset > 0 ? UNOFFERED_WAIT_MS : 0;
-      await this.#restoreFromPeers(this.#positions, this.offset === 0, signal);
+      await this.#peers.restoreAtStart(this.#positions, signal);
       if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
       scope.onClose(() => advertised[Symbol.dispose]());
@@ -254,15 +254,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   async #restoreSaved(signal: AbortSignal): Promise<void> {
     const unusable = await this.#slot.load((saved) => this.#restore(saved, 'storage', signal), signal);
     if (unusable !== undefined) this.events.emit({ type: 'rebuilt', version: unusable.version });
-  }
-
-  #restoreFromPeers(
-    positions: RestoreOptions['positions'],
-    wantsFresh: boolean,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const restore = (snapshot: ViewSnapshot, from: PeerId) => this.#restore(snapshot, from, signal);
-    return this.#peers.restore({ positions, wantsFresh, restore, signal });
   }
 
   /** Decodes a snapshot, and then replaces the state and the positions in one step. */

@@ -116,7 +116,7 @@ export interface ConsensusOptions {
   readonly snapshotEvery?: number | undefined;
   /**
    * Number of entries to keep before the snapshot, for members that are slightly behind. Large ones are only kept since the previous snapshot.
-   * Default 10000.
+   * A state above 32 MiB raises the number in proportion, as long as the entries take at most an eighth of its size. Default 10000.
    */
   readonly retainEntries?: number | undefined;
   /**

@@ -21,6 +21,7 @@ interface Run {
   /** Index of an entry that requests a snapshot. */
   readonly requestedAt?: number;
   readonly snapshotEvery?: number;
+  readonly retainEntries?: number;
   readonly captureSteps?: number;
   /** Whether the member closes as soon as it has applied the last entry. */
   readonly closesAtOnce?: boolean;
@@ -38,6 +39,7 @@ async function snapshotsOf({
   startIndex = 0,
   requestedAt,
   snapshotEvery = 10_000,
+  retainEntries = 10_000,
   captureSteps = 0,
   closesAtOnce = false,
   retainFetchedEntries = 0,
@@ -72,7 +74,7 @@ async function snapshotsOf({
     lineage: createLineage(runtime),
     replica,
     applier,
-    settings: { snapshotEvery, retainEntries: 10_000, retainFetchedEntries },
+    settings: { snapshotEvery, retainEntries, retainFetchedEntries },
     bytes: snapshotBytes,
     leases,
     fail: (error: Error) => taken.push(error),
@@ -132,6 +134,20 @@ it('takes a snapshot of a large state after more entries than usual, so that sma
   const small = { entries: 45, entryBytes: 1, stateBytes: 1, snapshotEvery: 10 };
   expect(await snapshotsOf(small)).toEqual([10, 20, 30, 40]);
   expect(await snapshotsOf({ ...small, snapshotBytes: 128 * MIB })).toEqual([40]);
+});
+
+it.each([
+  ['twice as many small entries', 100, 2_096],
+  ['larger entries only up to an eighth of its size', 6_000, 2_561],
+])('keeps for a state of 64 MiB %s', async (_, entryBytes, removed) => {
+  const run = {
+    entries: 4_096,
+    entryBytes,
+    snapshotEvery: 2_048,
+    retainEntries: 1_000,
+    stateBytes: 64 * MIB,
+  };
+  expect(await snapshotsOf(run)).toEqual([4_096, { removed }]);
 });
 
 it('takes fewer snapshots of a small state for which commands have to wait long', async () => {

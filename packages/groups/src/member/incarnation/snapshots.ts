@@ -6,6 +6,7 @@ import type { RetentionLeases } from '../../catch-up/retention-leases.ts';
 import type { Replica } from '../../driver/replica.ts';
 import { type ConsensusSettings, SNAPSHOT_EVERY } from '../../options.ts';
 import type { Lineage } from '../../wire/lineage.ts';
+import { EntrySizes } from './entry-sizes.ts';
 import { ENTRY_BYTES, type LogMark, LogMemory } from './log-memory.ts';
 import { type Capture, writeSnapshot } from './log-recovery.ts';
 import { LongLog } from './long-log.ts';
@@ -33,6 +34,9 @@ const FETCHED_BYTES = 256 * 1024 ** 2;
  */
 const CAPTURE_STEPS = 8;
 const CAPTURE_FACTOR_MAX = 32;
+
+/** Share of a large state that retained entries may take beyond `retainEntries`. A member that has missed them would fetch the whole state. */
+const RETAINED_SHARE = 1 / 8;
 
 /** Interval at which a member tries again to remove entries that another member is fetching, in ms. */
 const PRUNE_RETRY_MS = 10_000;
@@ -78,6 +82,7 @@ export class Snapshots {
   /** Undefined if the log is on disk or closed. */
   #memory: LogMemory | undefined;
   readonly #size: StateSize;
+  readonly #entrySizes = new EntrySizes();
   readonly #longLog: LongLog;
   #retry: Timer | undefined;
   taken = 0;
@@ -147,8 +152,9 @@ export class Snapshots {
    */
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
-    const appliedBytes = replica.appliedBytes + ENTRY_BYTES * replica.appliedEntries;
-    this.#memory?.applied({ index, appliedBytes }, this.#bytes);
+    const mark = { index, appliedBytes: replica.appliedBytes + ENTRY_BYTES * replica.appliedEntries };
+    this.#memory?.applied(mark, this.#bytes);
+    this.#entrySizes.applied(mark);
     this.#size.changed();
     // The size of a snapshot is unknown while it is being written. If snapshots are meant to be rare, there are no early ones.
     if (!this.#isLocked && this.#every <= SNAPSHOT_EVERY)
@@ -229,6 +235,7 @@ export class Snapshots {
     this.#longLog.reset();
     this.#pruned = Math.max(this.#pruned, index);
     this.#memory?.pruned(index);
+    this.#entrySizes.pruned(index);
     this.#size.measure();
   }
 
@@ -281,6 +288,7 @@ export class Snapshots {
     this.#pruned = upTo;
     replica.compacted(upTo);
     this.#memory?.pruned(upTo);
+    this.#entrySizes.pruned(upTo);
   }
 
   /** Removes the unneeded entries, as far as a snapshot covers them. */
@@ -321,7 +329,10 @@ export class Snapshots {
    */
   #prunable(index: LogIndex, upTo: number): LogIndex {
     const { settings, leases, applier } = this.#options;
-    const unneeded = Math.max(upTo, index - settings.retainEntries, Math.min(index, applier.versionSince));
+    const affordable = index - this.#entrySizes.indexBefore(index, RETAINED_SHARE * this.#bytes);
+    const scaled = Math.floor(settings.retainEntries * this.#factor);
+    const retained = Math.max(settings.retainEntries, Math.min(scaled, affordable));
+    const unneeded = Math.max(upTo, index - retained, Math.min(index, applier.versionSince));
     const additional = Math.floor(settings.retainFetchedEntries * this.#factor);
     const oldestBytes = this.#appliedBytes - Math.max(FETCHED_BYTES, 2 * this.#bytes);
     const tooOld = this.#recent.findLast(({ appliedBytes }) => appliedBytes <= oldestBytes)?.index ?? 0;

@@ -242,13 +242,10 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#candidates = this.#findCandidates();
     const byPeer = new Map(this.#candidates.map((info) => [info.peer, info]));
     for (const info of this.#candidates) this.#subscriptions.get(info.peer)?.update(info);
-    const nowMs = scope.runtime.now();
     const { chosen, againInMs } = this.#selection.choose(this.#candidates, {
-      nowMs,
+      nowMs: scope.runtime.now(),
       isLive: (peer) => this.#subscriptions.get(peer)?.state === 'live',
-      // A refused subscription can wait for a minute, and must not keep the place of another producer meanwhile.
-      failedAtMs: (peer) =>
-        this.#subscriptions.get(peer)?.state === 'waiting' ? nowMs : this.#known.failedAtMs(peer),
+      failedAtMs: (peer) => this.#known.failedAtMs(peer),
     });
     for (const [peer, subscription] of this.#subscriptions) {
       if (!chosen.has(peer)) this.#end(peer, subscription, byPeer.has(peer));

@@ -17,7 +17,7 @@ export interface ConsumerOptions<In> {
   /** Condition for the consumer to be online. Default: at least one producer. */
   readonly onlineWhen?: OnlineWhen | undefined;
   /**
-   * Delay between attempts to subscribe to the same producer. Default: 100 ms, doubled up to 5 s, with full jitter. The
+   * Delay between attempts to subscribe to the same producer. Default: 100 ms, doubled up to 5 s, with full jitter. Without `maxProducers`, the
    * default grows to a minute while the producer refuses this node, and neither their catalog entries nor their round trip change.
    */
   readonly backoff?: BackoffOptions | undefined;

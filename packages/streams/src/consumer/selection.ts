@@ -29,15 +29,17 @@ export class Selection {
     this.#prefer = prefer;
   }
 
+  /** Whether the number of producers is limited. Otherwise all candidates are chosen. */
+  get isLimited(): boolean {
+    return Number.isFinite(this.#maxProducers);
+  }
+
   /** Returns the chosen producers, and the time after which to choose again even if nothing changes. */
   choose(
     candidates: readonly PeerInfo[],
     state: SelectionState,
   ): { readonly chosen: ReadonlySet<PeerId>; readonly againInMs: number | undefined } {
-    if (candidates.length <= this.#maxProducers) {
-      this.#worseSinceMs.clear();
-      return { chosen: new Set(candidates.map(({ peer }) => peer)), againInMs: undefined };
-    }
+    if (!this.isLimited) return { chosen: new Set(candidates.map(({ peer }) => peer)), againInMs: undefined };
     const best = this.#ranked(candidates, state).slice(0, this.#maxProducers);
     const ideal = new Set(best.map(({ peer }) => peer));
     const kept = candidates.filter(({ peer }) => this.#isKept(peer, ideal, state)).map(({ peer }) => peer);

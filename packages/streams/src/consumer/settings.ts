@@ -24,7 +24,7 @@ export interface ConsumerSettings {
   readonly criteria: unknown;
   readonly onlineWhen: OnlineWhen | undefined;
   readonly backoff: BackoffOptions;
-  /** Whether attempts become rarer while a producer keeps refusing. */
+  /** Whether attempts become rarer while a producer keeps refusing. Not with `maxProducers`, where it would keep the place of another one. */
   readonly slowsWhenRefused: boolean;
   readonly maxProducers: number;
   readonly prefer: ((a: PeerInfo, b: PeerInfo) => number) | undefined;
@@ -65,7 +65,8 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
       `must be a well-formed string of 1 to ${SHARE_CHARACTERS_MAX} characters`,
       share,
     );
-  return { ...settings, slowsWhenRefused: options.backoff === undefined };
+  const slowsWhenRefused = options.backoff === undefined && !Number.isFinite(settings.maxProducers);
+  return { ...settings, slowsWhenRefused };
 }
 
 /** @throws {InvalidArgumentError} when the criteria do not fit into a request to subscribe. */

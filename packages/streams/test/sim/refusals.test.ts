@@ -10,10 +10,9 @@ import { Items } from '../support/traffic.ts';
 /** Starts a consumer that has been refused for five minutes, and has just tried again. */
 async function refused(
   world: World,
-  options: Pick<ConsumerOptions<unknown>, 'backoff' | 'maxProducers' | 'prefer'> = {},
+  options: Pick<ConsumerOptions<unknown>, 'backoff' | 'maxProducers'> = {},
 ) {
   const nodes = await startNodes(world, 'producerNode', 'consumerNode');
-  nodes.producerNode.discovery.addTags('refusing');
   const verdict = { isAccepted: false };
   const producer = nodes.producerNode.streams.producer(Items, { acceptIf: () => verdict.isAccepted });
   nodes.consumerNode.streams.consumer(Items, options);
@@ -85,25 +84,15 @@ describe('a consumer that stays refused', () => {
       expect(await isAcceptedWithin(6_000)).toBe(true);
     }));
 
-  it('keeps a backoff that the program has chosen', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { isAcceptedWithin } = await refused(world, { backoff: { baseMs: 100, maxMs: 5_000 } });
-      expect(await isAcceptedWithin(5_000)).toBe(true);
-    }));
-
-  it('tries rarely with maxProducers, but subscribes to a new producer at once', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { consumerNode, producer } = await refused(world, {
-        maxProducers: 1,
-        prefer: (a, b) => Number(b.hasTag('refusing')) - Number(a.hasTag('refusing')),
+  it.each([{ backoff: { baseMs: 100, maxMs: 5_000 } }, { maxProducers: 1 }])(
+    'keeps its backoff with %j',
+    async (options) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { isAcceptedWithin } = await refused(world, options);
+        expect(await isAcceptedWithin(5_000)).toBe(true);
       });
-      const before = producer.stats.refused;
-      await world.sleep(20_000);
-      expect(producer.stats.refused).toBe(before);
-      const other = consumerNode.streams.producer(Items);
-      await world.sleep(500);
-      expect(other.consumers).toHaveLength(1);
-    }));
+    },
+  );
 
   it('sends its entry again if the producer lacks it', () =>
     inWorld({ seed: 1 }, async (world) => {

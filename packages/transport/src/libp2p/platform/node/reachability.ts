@@ -230,6 +230,7 @@ export class OwnReachability {
     this.#natAddress = natAddress;
     this.#publicAddress = undefined;
     this.#useRelays();
+    this.#options.onChange();
   }
 
   /** Connections to peers outside can be interrupted for a moment, so this node waits before it stops using relays. */

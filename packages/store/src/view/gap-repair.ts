@@ -1,7 +1,8 @@
 import { type PeerId, type Runtime, sleep } from '@mosaik/primitives';
 import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
+import type { Download } from './fetch.ts';
 import { ViewPositions } from './positions.ts';
-import type { RestoreOptions } from './restore.ts';
+import type { RestoreOptions, RestoreRequest } from './restore.ts';
 
 /** A time without records from which a running view may have had an outage, in ms. */
 const OUTAGE_MIN_MS = 3_000;
@@ -23,8 +24,8 @@ interface GapRepairOptions {
   readonly positions: () => ViewPositions;
   /** This node. An outage causes no gap in its own log. */
   readonly self: PeerId;
-  /** Restores the snapshot of another node, if `wanted` is behind it. */
-  readonly restore: (wanted: RestoreOptions['positions'], signal: AbortSignal) => Promise<void>;
+  /** Restores the snapshot of another node, if the positions are behind it. */
+  readonly restore: (request: RestoreRequest) => Promise<void>;
 }
 
 /**
@@ -79,7 +80,7 @@ export class GapRepair {
       if (positions() === before) this.#skippedAtMs = this.#options.runtime.now();
     } else if (asksForEnd || missing > 2 * this.#askedAtMissing) {
       this.#askedAtMissing = missing;
-      await restore(skipped(), signal);
+      await restore({ positions: skipped(), signal });
     }
     return positions() !== before;
   }
@@ -110,13 +111,22 @@ export class GapRepair {
     };
     const limit = new AbortController();
     const { limitMs, delays } = this.#attemptsAfter(outageMs);
-    const timer = runtime.setTimer(limitMs, () => limit.abort());
+    let download: Download | undefined;
+    let timer = runtime.setTimer(limitMs, () => {
+      // The whole download then takes no longer than the outage, so it causes no larger gap than it avoids.
+      if (outageMs >= 2 * limitMs && isHalfDone(download))
+        timer = runtime.setTimer(limitMs, () => limit.abort());
+      else limit.abort();
+    });
+    const onDownload = (latest: Download): void => {
+      download = latest;
+    };
     const ended = AbortSignal.any([signal, limit.signal]);
     try {
       for (const delayMs of delays) {
         if (positions() !== before) break;
         await sleep(runtime, delayMs, { signal: ended });
-        await restore(wanted, ended);
+        await restore({ positions: wanted, signal: ended, onDownload });
       }
     } catch (thrown) {
       if (signal.aborted || !limit.signal.aborted) throw thrown;
@@ -126,4 +136,8 @@ export class GapRepair {
       this.#receivedAtMs = runtime.now();
     }
   }
+}
+
+function isHalfDone(download: Download | undefined): boolean {
+  return download !== undefined && 2 * download.next >= download.head.chunks.length;
 }

@@ -28,8 +28,10 @@ export interface RestoreOptions extends FetchViewOptions {
   readonly positions: Pick<ViewPositions, 'isBehind'>;
   /** Whether the view needs the current state of another node, because it is new or has met a gap. */
   readonly wantsFresh: boolean;
-  /** Returns whether the view replays the further data of a snapshot instead. */
-  readonly prefersLog: (head: SnapshotHead) => Promise<boolean>;
+  /** Called before the first download. The view may advance its positions by other means. */
+  readonly approach?: ((head: SnapshotHead) => Promise<void>) | undefined;
+  /** Called when the download of a snapshot begins or continues. */
+  readonly onDownload?: ((download: Download) => void) | undefined;
   /** Returns the peers to ask. */
   readonly peers: () => Promise<readonly PeerId[]>;
   /** Whether a peer is in the catalog. */
@@ -38,6 +40,9 @@ export interface RestoreOptions extends FetchViewOptions {
   readonly untilReplicaKnown: () => Promise<void>;
   readonly restore: (snapshot: ViewSnapshot, from: PeerId) => Promise<void>;
 }
+
+/** The options that depend on the reason for a restore. */
+export type RestoreRequest = Pick<RestoreOptions, 'positions' | 'signal' | 'approach' | 'onDownload'>;
 
 interface Restore extends RestoreOptions {
   /** The latest download, which a further attempt can continue. */
@@ -52,8 +57,8 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
   const restore: Restore = { ...options, download: undefined };
   for (let failures = 0; ; await options.untilReplicaKnown()) {
     const held = await askForBest(restore);
-    const head = newestOf(usefulOf(options, held))?.head;
-    if (head === undefined || (await options.prefersLog(head))) return;
+    const head = await neededOf(restore, held);
+    if (head === undefined) return;
     const { download } = restore;
     const from = download?.next ?? 0;
     const isSmall = head.bytes <= SMALL_BYTES_MAX;
@@ -61,6 +66,17 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
     const hasAdvanced = download !== undefined && download === restore.download && download.next > from;
     if (!hasAdvanced && ++failures === FAILURES_MAX) return;
   }
+}
+
+/** Returns the newest snapshot that is still ahead of the view after it has approached that one. */
+async function neededOf(
+  restore: Restore,
+  held: readonly HeldViewSnapshot[],
+): Promise<SnapshotHead | undefined> {
+  const head = newestOf(usefulOf(restore, held))?.head;
+  if (head === undefined || restore.approach === undefined || restore.download !== undefined) return head;
+  await restore.approach(head);
+  return newestOf(usefulOf(restore, held))?.head;
 }
 
 function usefulOf({ positions }: RestoreOptions, held: readonly HeldViewSnapshot[]): HeldViewSnapshot[] {
@@ -116,6 +132,7 @@ async function trySnapshots(options: Restore, held: readonly HeldViewSnapshot[])
     const { head: wanted, peers } = newest;
     if (options.download === undefined || !equalBytes(options.download.head.hash, wanted.hash))
       options.download = { head: wanted, data: new Uint8Array(wanted.bytes), next: 0 };
+    options.onDownload?.(options.download);
     const data = await fetchSnapshot({ ...options, onRefused }, options.download, peers);
     const from = peers[0] as PeerId;
     try {

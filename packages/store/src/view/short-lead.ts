@@ -1,42 +1,71 @@
-import type { PeerId } from '@mosaik/primitives';
+import type { Runtime } from '@mosaik/primitives';
 import { keyOf } from '../log/log-key.ts';
-import type { LogOffer } from '../wire/messages.ts';
+import type { Replay, ReplayedDatum, ReplayRecord } from '../replay/replay.ts';
 import type { SnapshotHead, ViewPosition } from '../wire/snapshots.ts';
 import { coveredBy, lackedIn } from './snapshot.ts';
 
-/** A smaller snapshot is downloaded even if it has only one further datum, because that takes hardly longer than listing the logs. */
-const LARGE_BYTES = 256 * 1024;
-/** Size of the part of a snapshot that takes as long to fetch and restore as a datum takes to apply, if `apply` needs 0.1 ms. */
-const BYTES_PER_DATUM = 4 * 1024;
-/** Maximum number of producers that are asked for their logs. */
-const PRODUCERS_MAX = 32;
+/** The attempt gets 1 ms for this size of the snapshot. Fetching and restoring takes about twice as long, even on one machine. */
+const BYTES_PER_MS = 100_000;
+/** A shorter attempt would hardly open a replay, so smaller snapshots are always downloaded. */
+const LIMIT_MS_MIN = 40;
+/** The attempt delays the download, and the node with the snapshot may end meanwhile. */
+const LIMIT_MS_MAX = 1_000;
+/** Number of datums that a fast view applies in 1 ms. */
+const DATUMS_PER_MS = 100;
+/** The batches of records are small, because other events only run between them. */
+export const BATCH_RECORDS = 16;
+
+interface LeadOptions<Out> {
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal;
+  /** The positions of the view. */
+  readonly own: readonly ViewPosition[];
+  /** Opens a replay at these positions. */
+  readonly replay: () => Replay<Out>;
+  /** Returns false if the view takes no further data. */
+  readonly apply: (datum: ReplayedDatum<Out>) => Promise<boolean>;
+}
 
 /**
- * Returns whether a view can get all further data of a snapshot from the logs of the producers, and at a lower cost than the snapshot.
- *
- * @param logsOf Returns the logs that a producer serves to this node.
+ * Tries for a short time to apply the further datums of a large snapshot from the logs, which makes its download unnecessary. Ends at the first gap.
+ * No later datum is applied, so the snapshot can still replace the state afterwards.
  */
-export async function hasShortLead(
-  head: Pick<SnapshotHead, 'positions' | 'bytes'>,
-  own: readonly ViewPosition[],
-  logsOf: (producer: PeerId) => Promise<readonly LogOffer[]>,
-): Promise<boolean> {
-  const { positions, bytes } = head;
-  if (bytes < LARGE_BYTES || coveredBy(own) === 0 || lackedIn(positions) < lackedIn(own)) return false;
-  const known = new Map(own.map((position) => [keyOf(position), position.next]));
-  const leads = positions
-    .map((position) => ({ ...position, from: known.get(keyOf(position)) ?? 0 }))
-    .filter(({ from, next }) => from < next);
-  const producers = new Set(leads.map(({ producer }) => producer));
-  const datums = leads.reduce((sum, { from, next }) => sum + next - from, 0);
-  if (datums * BYTES_PER_DATUM > bytes || producers.size > PRODUCERS_MAX) return false;
-  const offers = (await Promise.all(Array.from(producers, logsOf))).flat();
-  const offered = new Map(offers.map((offer) => [keyOf(offer), offer]));
-  let cost = datums * BYTES_PER_DATUM;
-  for (const lead of leads) {
-    const offer = offered.get(keyOf(lead));
-    if (offer === undefined || offer.first > lead.from || offer.next < lead.next) return false;
-    cost += (offer.bytes * (lead.next - lead.from)) / (offer.next - offer.first);
+export async function replayLead<Out>(head: SnapshotHead, options: LeadOptions<Out>): Promise<void> {
+  const { own, apply } = options;
+  const limitMs = Math.min(head.bytes / BYTES_PER_MS, LIMIT_MS_MAX);
+  let left = coveredBy(head.positions) - coveredBy(own);
+  if (limitMs < LIMIT_MS_MIN || left > limitMs * DATUMS_PER_MS || !hasOnlyMoreData(head.positions, own))
+    return;
+  const ends = new Map(head.positions.map((position) => [keyOf(position), position.next]));
+  for await (const record of recordsWithin(limitMs, options)) {
+    if (record.type !== 'datum') return;
+    if (record.offset >= (ends.get(keyOf(record)) ?? 0)) continue;
+    if (!(await apply(record)) || --left === 0) return;
   }
-  return cost <= bytes;
+}
+
+/** Whether a snapshot continues a state that is not empty, without having filled or skipped a gap, or having met the end of a log. */
+function hasOnlyMoreData(snapshot: readonly ViewPosition[], own: readonly ViewPosition[]): boolean {
+  const ended = new Set(own.filter(({ isOver }) => isOver).map(keyOf));
+  const hasSameEnds = snapshot.every((position) => !position.isOver || ended.has(keyOf(position)));
+  return coveredBy(own) > 0 && hasSameEnds && lackedIn(snapshot) === lackedIn(own);
+}
+
+async function* recordsWithin<Out>(
+  limitMs: number,
+  { runtime, replay: open, signal: closing }: LeadOptions<Out>,
+): AsyncGenerator<ReplayRecord<Out>, void, void> {
+  const replay = open();
+  const limit = new AbortController();
+  const timer = runtime.setTimer(limitMs, () => limit.abort());
+  const signal = AbortSignal.any([closing, limit.signal]);
+  try {
+    for await (const records of replay.recordBatches({ signal, maxRecords: BATCH_RECORDS })) yield* records;
+  } catch {
+    // The regular replay of the view meets the same error after the download, and handles it.
+  } finally {
+    timer.cancel();
+    limit.abort();
+    void replay.close();
+  }
 }

@@ -1,63 +1,42 @@
 import {
   Closable,
-  type Condition,
   createEventStream,
   deriveId,
   type EventSource,
   mapGenerator,
   type PeerId,
   runInSlices,
-  type Scope,
   type StoreId,
   toError,
   type WaitOptions,
-  watchCondition,
 } from '@mosaik/primitives';
-import type { StreamDefinition, Why } from '@mosaik/streams';
-import type { StoreContext } from '../context.ts';
+import type { Why } from '@mosaik/streams';
 import { LogReplacedError } from '../errors.ts';
-import { type Cursor, checkCursor } from '../replay/cursor.ts';
-import type {
-  CaughtUp,
-  Replay,
-  ReplayedDatum,
-  ReplayFrom,
-  ReplayGap,
-  ReplayRecord,
-} from '../replay/replay.ts';
+import type { Cursor } from '../replay/cursor.ts';
+import type { Replay, ReplayedDatum, ReplayGap, ReplayRecord } from '../replay/replay.ts';
 import type { ServedView } from '../serve/server.ts';
 import { viewIdOf } from '../wire/protocol.ts';
-import type { ViewSnapshot } from '../wire/snapshots.ts';
+import type { SnapshotHead, ViewSnapshot } from '../wire/snapshots.ts';
 import { GapRepair } from './gap-repair.ts';
 import { GapReporter } from './gap-reporter.ts';
 import { isEnd, ViewPositions } from './positions.ts';
 import type { ViewSettings } from './settings.ts';
+import { BATCH_RECORDS, replayLead } from './short-lead.ts';
 import { offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewChanges } from './view-changes.ts';
-import { ViewPeers, type ViewPeersOptions } from './view-peers.ts';
+import type { ViewNodeOptions } from './view-node-options.ts';
+import { ViewPeers } from './view-peers.ts';
+import { whenOfView } from './when.ts';
 import { STOPPED, whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
 /** Time for which a restarted view waits for logs that no replica offers. A new view does not wait, because it would not know them without a snapshot. */
 const UNOFFERED_WAIT_MS = 30_000;
-/** The batches of records are small, because other events only run between them. */
-const BATCH_RECORDS = 16;
-
-interface ViewNodeOptions<State, Out> {
-  readonly definition: StreamDefinition<never, Out>;
-  readonly settings: ViewSettings<State, Out>;
-  readonly scope: Scope;
-  readonly context: StoreContext;
-  readonly replay: (from: ReplayFrom, unofferedWaitMs: number) => Replay<Out>;
-  readonly isRetainedHere: ViewPeersOptions['isRetainedHere'];
-  readonly pendingCatalog: ViewPeersOptions['pendingCatalog'];
-  readonly onClosing: () => void;
-}
 
 /** One view of a stream. Restores a snapshot, applies further data, and makes snapshots for other nodes. */
 export class ViewNode<State, Out> extends Closable implements View<State>, ServedView {
@@ -108,7 +87,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       runtime: scope.runtime,
       positions: () => this.#positions,
       self: options.context.reach.self,
-      restore: (positions, signal) => this.#peers.restoreAtGap(positions, signal),
+      restore: (wanted) => this.#peers.restore({ ...wanted, wantsFresh: true }),
     });
     const { log } = options.context;
     this.#gaps = new GapReporter({ view: settings.name, stream: definition.name, events: this.events, log });
@@ -158,20 +137,14 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   when(): ViewWhen {
-    const { name } = this;
-    const source = { closed: `the view ${name} is closed`, failure: () => this.failure };
-    const conditionOf = (check: () => boolean, description: string): Condition =>
-      watchCondition({ ...source, watch: this.#changes.watch, check, description });
-    return {
-      caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.failure, `the view ${name} is caught up`),
-      reaches: (place) => {
-        const covers =
-          typeof place === 'number'
-            ? ({ offset }: ViewPositions): boolean => offset >= place
-            : ViewPositions.checkOf(checkCursor(place, this.#options.definition.id).positions);
-        return conditionOf(() => covers(this.#positions), `the view ${name} reaches a place`);
-      },
-    };
+    return whenOfView({
+      name: this.name,
+      stream: this.#options.definition.id,
+      watch: this.#changes.watch,
+      failure: () => this.failure,
+      isCaughtUp: () => this.#isCaughtUp,
+      positions: () => this.#positions,
+    });
   }
 
   why(): Why {
@@ -222,7 +195,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       await this.#peers.untilReplicaKnown(signal);
       await context.reach.budget.admit();
       const unofferedWaitMs = this.offset > 0 ? UNOFFERED_WAIT_MS : 0;
-      await this.#peers.restoreAtStart(this.#positions, signal);
+      const approach = (head: SnapshotHead) => this.#replayLead(head, signal);
+      await this.#peers.restore({
+        positions: this.#positions,
+        wantsFresh: this.offset === 0,
+        approach,
+        signal,
+      });
       if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
       scope.onClose(() => advertised[Symbol.dispose]());
@@ -256,6 +235,24 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     if (unusable !== undefined) this.events.emit({ type: 'rebuilt', version: unusable.version });
   }
 
+  async #replayLead(head: SnapshotHead, signal: AbortSignal): Promise<void> {
+    const apply = async (datum: ReplayedDatum<Out>): Promise<boolean> => {
+      while (this.#making !== undefined) await this.#making.catch(() => {});
+      if (!this.isClosing) this.#apply(datum);
+      return !this.isClosing;
+    };
+    const { scope, replay: open } = this.#options;
+    const replay = () => open(this.cursor, UNOFFERED_WAIT_MS);
+    await replayLead(head, {
+      runtime: scope.runtime,
+      signal,
+      own: this.#positions.forSnapshot(),
+      replay,
+      apply,
+    });
+    this.#changes.notify();
+  }
+
   /** Decodes a snapshot, and then replaces the state and the positions in one step. */
   async #restore({ head, data }: ViewSnapshot, from: PeerId | 'storage', signal: AbortSignal): Promise<void> {
     const { positions, state } = readSnapshot(data);
@@ -268,7 +265,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
     if (this.#positions.addLogsOf(before)) this.#current = undefined;
-    else if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
+    else if (from !== 'storage' && !this.isClosing) {
+      this.#slot.save(this.#current);
+      this.#schedule.recordDownload(this.offset, data.length);
+    }
     this.#stats.restored = this.offset;
     if (from !== 'storage') this.#gaps.restored(before, this.#positions);
     this.events.emit({ type: 'restored', from, offset: this.offset });
@@ -296,6 +296,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #skip(gap: ReplayGap): void {
     this.#positions.skip(gap);
     this.#current = undefined;
+    this.#schedule.recordGap();
     this.#gaps.skipped(gap);
   }
 
@@ -323,10 +324,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     else this.#changes.notifySoon();
   }
 
-  async #takeOther(record: ReplayGap | CaughtUp, signal: AbortSignal): Promise<boolean> {
+  async #takeOther(
+    record: Exclude<ReplayRecord<Out>, ReplayedDatum<Out>>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     if (record.type === 'caughtUp') {
       for (const gap of this.#positions.unreadGaps()) this.#skip(gap);
-      await this.#makeSnapshot();
+      if (this.#schedule.isDueWhenCaughtUp(this.offset)) await this.#makeSnapshot();
       this.#isCaughtUp = true;
       return true;
     }

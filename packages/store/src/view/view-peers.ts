@@ -2,14 +2,10 @@ import type { TicketCheck } from '@mosaik/discovery';
 import { abortable, type PeerId, type Scope, sample, waitFor } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
-import { request, withLink } from '../fetch/requests.ts';
-import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
 import { storeIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { askHeads, type FetchViewOptions, type HeldViewSnapshot } from './fetch.ts';
-import type { ViewPositions } from './positions.ts';
-import { type RestoreOptions, restoreFromPeers } from './restore.ts';
-import { hasShortLead } from './short-lead.ts';
+import { type RestoreOptions, type RestoreRequest, restoreFromPeers } from './restore.ts';
 
 /** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
 const JOIN_PEERS = 16;
@@ -59,43 +55,16 @@ export class ViewPeers {
     });
   }
 
-  /** Restores the best snapshot of another node for a view that starts, unless the logs have its further data at a lower cost. */
-  restoreAtStart(positions: ViewPositions, signal: AbortSignal): Promise<void> {
-    const prefersLog: RestoreOptions['prefersLog'] = (head) =>
-      hasShortLead(head, positions.forSnapshot(), (producer) => this.#logsOf(producer, signal));
-    return this.#restore({ positions, signal, prefersLog, wantsFresh: positions.offset === 0 });
-  }
-
-  /** Restores the best snapshot of another node for a view that has met a gap, if one is ahead of the positions. */
-  restoreAtGap(positions: RestoreOptions['positions'], signal: AbortSignal): Promise<void> {
-    return this.#restore({ positions, signal, prefersLog: async () => false, wantsFresh: true });
-  }
-
-  #restore(
-    options: Pick<RestoreOptions, 'positions' | 'wantsFresh' | 'prefersLog' | 'signal'>,
-  ): Promise<void> {
-    const { signal } = options;
+  /** Restores the best snapshot of another node, if one is ahead of the positions. */
+  restore(options: RestoreRequest & Pick<RestoreOptions, 'wantsFresh'>): Promise<void> {
     return restoreFromPeers({
-      ...this.#fetching(signal),
+      ...this.#fetching(options.signal),
       ...options,
-      restore: (snapshot, from) => this.#options.restore(snapshot, from, signal),
-      peers: () => this.#checkedSample(signal),
+      restore: (snapshot, from) => this.#options.restore(snapshot, from, options.signal),
+      peers: () => this.#checkedSample(options.signal),
       isListed: (peer) => this.#options.context.discovery.catalog.get(peer) !== undefined,
-      untilReplicaKnown: () => this.untilReplicaKnown(signal),
+      untilReplicaKnown: () => this.untilReplicaKnown(options.signal),
     });
-  }
-
-  /** Returns no logs if the producer does not retain the stream, lacks a ticket, or does not answer. */
-  async #logsOf(peer: PeerId, signal: AbortSignal): Promise<readonly LogOffer[]> {
-    const { context, definition, isRetainedHere } = this.#options;
-    const { reach, discovery } = context;
-    const replica = discovery.catalog.offering(storeIdOf(definition.id)).find((info) => info.peer === peer);
-    const isUsable = replica !== undefined && this.#tickets.refusalOf(replica) === undefined;
-    if (!(peer === reach.self ? isRetainedHere() : isUsable)) return [];
-    const encode = (entry: Uint8Array) => encodeList({ stream: definition.id, entry, sinceMs: undefined });
-    return await withLink(reach, { peer, signal }, (link) => request(reach, { link, signal }, encode))
-      .then(decodeLogs)
-      .catch(() => []);
   }
 
   /** Returns the heads of the newest snapshots of a few nodes. */

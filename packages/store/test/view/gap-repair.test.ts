@@ -1,6 +1,7 @@
-import type { PeerId, Runtime } from '@mosaik/primitives';
+import { type PeerId, type Runtime, sleep } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
 import { describe, expect, it } from 'vitest';
+import type { Download } from '../../src/view/fetch.ts';
 import { GapRepair } from '../../src/view/gap-repair.ts';
 import { ViewPositions } from '../../src/view/positions.ts';
 import type { ViewPosition } from '../../src/wire/snapshots.ts';
@@ -27,7 +28,7 @@ function runningView(runtime: Runtime, own: ViewPosition[], offered: ViewPositio
     runtime,
     self: 'ef'.repeat(32) as PeerId,
     positions: () => positions,
-    async restore(wanted) {
+    async restore({ positions: wanted }) {
       requests.count++;
       if (wanted.isBehind(offered)) positions = new ViewPositions(offered);
     },
@@ -83,3 +84,33 @@ describe('a running view that meets a gap', () => {
       expect([await asksAfter(20), await asksAfter(59), await asksAfter(61)]).toEqual([true, false, true]);
     }));
 });
+
+it.each([
+  { downloadMs: 18_000, endsAtMs: 18_000, isAvoided: true },
+  { downloadMs: 24_000, endsAtMs: 10_000, isAvoided: false },
+])(
+  'after an outage of 20 s, a view waits $endsAtMs ms for a download of $downloadMs ms',
+  async (expected) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { runtime } = world.host('viewer');
+      let positions = new ViewPositions(at(100));
+      const repair = new GapRepair({
+        runtime,
+        self: 'ef'.repeat(32) as PeerId,
+        positions: () => positions,
+        async restore({ signal, onDownload }) {
+          const download = { head: { chunks: { length: 30 } }, next: 0 } as Download;
+          onDownload?.(download);
+          for (; download.next < 30; download.next++)
+            await sleep(runtime, expected.downloadMs / 30, { signal });
+          positions = new ViewPositions(at(200));
+        },
+      });
+      repair.received([{ type: 'caughtUp' } as never]);
+      await world.sleep(20_000);
+      const sinceMs = world.now;
+      expect(await repair.avoids(gap, new AbortController().signal)).toBe(expected.isAvoided);
+      expect(world.now - sinceMs).toBeCloseTo(expected.endsAtMs, -2);
+    });
+  },
+);

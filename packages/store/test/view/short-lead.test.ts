@@ -1,27 +1,36 @@
+import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
-import type { World } from '@mosaik/testing';
+import type { World, WorldOptions } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { memory, type Retention } from '../../src/index.ts';
 import { inWorld, type Node, range, startNodes } from '../support/cluster.ts';
 
 const Texts = stream<string>('texts');
-/** A state of 1 MB that counts the datums. */
+const validate = (value: unknown) =>
+  value === 'new' ? { issues: [{ message: 'new' }] } : { value: value as string };
+const OldTexts = stream<string>('texts', {
+  schema: { '~standard': { version: 1, vendor: 'test', validate } },
+});
+/** A state of 5 MB that counts the datums. */
 const COUNT = {
   name: 'count',
   version: 1,
-  initial: () => ({ count: 0, padding: 'x'.repeat(1_000_000) }),
+  initial: () => ({ count: 0, padding: 'x'.repeat(5_000_000) }),
   apply: (state: { count: number; padding: string }) => ({ ...state, count: state.count + 1 }),
 };
 
 interface Absence {
   readonly retention?: Retention;
+  /** The stream as the restarted view defines it. */
+  readonly definition?: typeof Texts;
   /** Runs while the view is closed. */
   readonly meanwhile: (nodes: Record<'writer' | 'guest', Node>) => Promise<unknown>;
   readonly afterwards?: (nodes: Record<'writer' | 'guest', Node>) => Promise<unknown>;
 }
 
 /** Restarts a view that has stored one datum, while another node has a newer snapshot. Returns its count, and the datums that it has applied. */
-async function restartView(world: World, { retention = {}, meanwhile, afterwards }: Absence) {
+async function restartView(world: World, absence: Absence) {
+  const { retention = {}, definition = Texts, meanwhile, afterwards } = absence;
   const nodes = await startNodes(world, 'writer', 'guest', 'holder', 'restarted');
   await nodes.writer.store.retain(Texts, { storage: memory(), retention });
   await nodes.writer.streams.producer(Texts).send('first');
@@ -33,7 +42,7 @@ async function restartView(world: World, { retention = {}, meanwhile, afterwards
   await world.sleep(3_000);
   await held.snapshot();
   await afterwards?.(nodes);
-  const view = nodes.restarted.store.view(Texts, stored);
+  const view = nodes.restarted.store.view(definition, stored);
   await view.when().caughtUp();
   return { count: view.state.count, applied: view.stats.applied };
 }
@@ -43,6 +52,23 @@ async function send({ streams }: Node, count: number, text = 'x'): Promise<void>
   for (const _ of range(0, count)) await producer.send(text);
 }
 
+it.each([
+  ['no snapshot of its own for a few further datums', 20, 0],
+  ['a snapshot of its own for many further datums', 400, 1],
+])('a new view that has downloaded a large snapshot makes %s', async (_, count, snapshots) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { writer, late } = await startNodes(world, 'writer', 'late');
+    await writer.store.retain(Texts, { storage: memory() });
+    await send(writer, 1);
+    await writer.store.view(Texts, COUNT).when().caughtUp();
+    await send(writer, count);
+    await world.sleep(1_000);
+    const view = late.store.view(Texts, COUNT);
+    await view.when().caughtUp();
+    expect(view.stats).toMatchObject({ restored: 1, applied: count, snapshots });
+  });
+});
+
 describe('a large view that restarts behind the snapshot of another node', () => {
   it('replays a few datums instead of downloading the snapshot', () =>
     inWorld({ seed: 1 }, async (world) => {
@@ -50,15 +76,31 @@ describe('a large view that restarts behind the snapshot of another node', () =>
       expect(result).toEqual({ count: 21, applied: 20 });
     }));
 
-  it.each([
-    ['many datums', 400, 'x'],
-    ['large datums', 20, 'x'.repeat(100_000)],
-  ])('downloads the snapshot instead of %s', async (_, count, text) => {
-    await inWorld({ seed: 1 }, async (world) => {
-      const result = await restartView(world, { meanwhile: ({ writer }) => send(writer, count, text) });
-      expect(result).toEqual({ count: 1 + count, applied: 0 });
+  it('downloads the snapshot instead of many datums', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const meanwhile: Absence['meanwhile'] = ({ writer }) =>
+        writer.streams.producer(Texts).sendMany(range(0, 6_000).map(String));
+      expect(await restartView(world, { meanwhile })).toEqual({ count: 6_001, applied: 0 });
+    }));
+
+  it('downloads the snapshot soon if the connection to the producer is slow', () => {
+    const network: WorldOptions['network'] = (from, to) =>
+      from.name === 'writer' && to.name === 'restarted' ? { bytesPerSecond: 100_000 } : {};
+    return inWorld({ seed: 1, network }, async (world) => {
+      const result = await restartView(world, {
+        meanwhile: ({ writer }) => send(writer, 20, 'x'.repeat(100_000)),
+      });
+      expect(result).toEqual({ count: 21, applied: 0 });
     });
   });
+
+  it('downloads the snapshot if it cannot read a datum that the other node has applied', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      using _ = { [Symbol.dispose]: setLogSink(() => {}) };
+      const meanwhile: Absence['meanwhile'] = ({ writer }) =>
+        writer.streams.producer(Texts).sendMany(['old', 'new', 'old']);
+      expect(await restartView(world, { meanwhile, definition: OldTexts })).toEqual({ count: 4, applied: 1 });
+    }));
 
   it('downloads the snapshot if the log no longer has the datums', () =>
     inWorld({ seed: 1 }, async (world) => {

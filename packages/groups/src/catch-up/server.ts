@@ -48,12 +48,17 @@ export class CatchUpServer {
   /** The latest of equal requests whose answers wait for a congested link. */
   readonly #deferred = new Map<string, Question>();
   readonly #readers: OpenSnapshots;
-  /** Number of snapshot chunks served, for statistics. */
+  /** Number of snapshot chunks served. */
   servedChunks = 0;
 
   constructor(options: ServerOptions) {
     this.#options = options;
     this.#readers = new OpenSnapshots(options.runtime, options.log);
+  }
+
+  /** Whether a member has fetched from this one within the last minute, and has not reported yet that it has caught up. */
+  get isServing(): boolean {
+    return this.#options.leases.after !== undefined;
   }
 
   /** Answers a request, unless the member has too many pending ones. */

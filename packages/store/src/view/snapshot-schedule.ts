@@ -6,9 +6,6 @@ const SLOW_MS = 100;
 const REST_FACTOR = 4;
 /** Number of rests within which a steady stream reaches the next suitable multiple. */
 const OVERDUE_RESTS = 3;
-/** A downloaded snapshot of at least this size stays recent for one further datum in each {@link BYTES_PER_DATUM}. */
-const LARGE_BYTES = 4_000_000;
-const BYTES_PER_DATUM = 16_000;
 
 /**
  * Decides at which offsets a view makes a snapshot: at the multiples of `snapshotEvery`, so that nodes can compare them. A view applies no
@@ -28,8 +25,6 @@ export class SnapshotSchedule {
   #madeAtMs = 0;
   /** Whether a snapshot was skipped since the last overdue one. */
   #hasSkipped = false;
-  /** Offset below which the latest snapshot, a downloaded one, is still recent enough for a view that has caught up. */
-  #recentBelow = 0;
 
   constructor(runtime: Pick<Runtime, 'now'>, snapshotEvery: number) {
     this.#runtime = runtime;
@@ -60,23 +55,8 @@ export class SnapshotSchedule {
     return true;
   }
 
-  /** Whether a view that has caught up makes a snapshot. After a large download, that would double the time of its start for a few datums. */
-  isDueWhenCaughtUp(offset: number): boolean {
-    return offset >= this.#recentBelow;
-  }
-
-  /** Records that the restored snapshot is from another node, and is being saved. */
-  recordDownload(offset: number, bytes: number): void {
-    if (bytes >= LARGE_BYTES) this.#recentBelow = offset + bytes / BYTES_PER_DATUM;
-  }
-
-  recordGap(): void {
-    this.#recentBelow = 0;
-  }
-
   /** Records a snapshot that was just made in this time, or restored. */
   record(offset: number, durationMs = 0): void {
-    this.#recentBelow = 0;
     this.#covered = this.#pass(offset);
     const nowMs = this.#runtime.now();
     const restedMs = Math.max(0, nowMs - durationMs - this.#madeAtMs);

@@ -19,6 +19,8 @@ import {
 
 /** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
 const EXTENSIONS_MAX = 11;
+/** Number of further extensions in which a member sends a state that would be lost with it. Under load, a transfer may begin again and again. */
+const TRANSFER_EXTENSIONS_MAX = 108;
 /** Number of extensions for which elections count as progress. With slow disks, they can take a whole period, or never end. */
 const ELECTION_EXTENSIONS_MAX = 2;
 /** Maximum number of times that the last voter asks nodes that have just left. A node may open and close the group in a loop. */
@@ -229,20 +231,28 @@ async function askRecentLeavers(member: MemberContext, signal: AbortSignal): Pro
 
 /**
  * Calls `onEnd` after `leaveTimeoutMs`, of which `waitedMs` have passed. The time is extended while other members can take over a group that
- * would end with this one. For a group that would only stop, it is extended while votes keep moving, and at first also while elections take place.
+ * would end with this one. For a group that would only stop, it is extended while members catch up or votes keep moving, and at first also while
+ * elections take place.
  */
 function startLimit(member: MemberContext, waitedMs: number, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
   let timer: Timer;
+  let transfers = 0;
   const wait = (extensions: number): void => {
     const progress = (): string =>
       [extensions < ELECTION_EXTENSIONS_MAX && member.works?.replica.status.term, ...votersOf(member)].join();
     const before = progress();
-    const isAdvancing = (): boolean => quorumNeedsLearners(member) && progress() !== before;
+    const { server } = member.works ?? {};
+    const [wasServing, chunks] = [server?.isServing, server?.servedChunks];
+    const isExtended = (): boolean => {
+      const hasSent = server?.servedChunks !== chunks;
+      if (hasSent) transfers = Math.min(transfers + 1, TRANSFER_EXTENSIONS_MAX);
+      if (canHandOver(member)) return extensions < EXTENSIONS_MAX + transfers;
+      const isAdvancing = hasSent || wasServing || server?.isServing || progress() !== before;
+      return extensions < EXTENSIONS_MAX && quorumNeedsLearners(member) && isAdvancing;
+    };
     const leftMs = Math.max(0, settings.leaveTimeoutMs - (extensions === 0 ? waitedMs : 0));
-    timer = runtime.setTimer(leftMs, () =>
-      extensions < EXTENSIONS_MAX && (canHandOver(member) || isAdvancing()) ? wait(extensions + 1) : onEnd(),
-    );
+    timer = runtime.setTimer(leftMs, () => (isExtended() ? wait(extensions + 1) : onEnd()));
   };
   wait(0);
   return { cancel: () => timer.cancel() };

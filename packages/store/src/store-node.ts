@@ -337,7 +337,7 @@ export class StoreNode extends Closable implements Store {
     await this.#closes.admit();
     if (!(await this.#server.memoryLogReaders.drain(this.#scope.runtime)))
       this.#context.log.alert(
-        'the store closes before a mirror or replay has read all data of a log in memory',
+        'the store closes before a mirror or replay has read all data of a log in memory. Remedy: keep the log on disk',
       );
     await closeAll(this.#retained.values());
     await this.#scope.close();

@@ -30,6 +30,7 @@ import {
   type LogOffer,
   type ReadLogRequest,
 } from '../wire/messages.ts';
+import { storeIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
 import { AdmittedLinks, type Guarded, type Served, summaryOf } from './admitted-links.ts';
@@ -201,8 +202,10 @@ export class LogServer {
     signal: AbortSignal,
   ): Promise<void> {
     const { log, link } = reading;
-    const onStart = (position: () => Sequence): void => this.memoryLogReaders.add(link, log, position);
-    const { onSent, onUnreadable } = this.#options;
+    const { onSent, onUnreadable, lookUp } = this.#options;
+    const isReplica = (): boolean => lookUp(link.peer)?.offers(storeIdOf(log.identity.stream)) === true;
+    const onStart = (position: () => Sequence): void =>
+      this.memoryLogReaders.add(link, { log, position, isReplica });
     const onDamaged = ({ first, next }: DamagedRange): void =>
       onUnreadable(log.identity, `the offsets from ${first} up to ${next} are damaged, or the disk fails`);
     try {

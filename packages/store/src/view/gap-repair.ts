@@ -111,11 +111,11 @@ export class GapRepair {
     };
     const limit = new AbortController();
     const { limitMs, delays } = this.#attemptsAfter(outageMs);
+    // The whole download may take as long as the outage, which causes no larger gap than it avoids. But the data of this node has no gap yet.
+    const mayFinish = outageMs >= 2 * limitMs && runtime.now() - this.#ownAtMs > outageMs;
     let download: Download | undefined;
     let timer = runtime.setTimer(limitMs, () => {
-      // The whole download then takes no longer than the outage, so it causes no larger gap than it avoids.
-      if (outageMs >= 2 * limitMs && isHalfDone(download))
-        timer = runtime.setTimer(limitMs, () => limit.abort());
+      if (mayFinish && isHalfDone(download)) timer = runtime.setTimer(limitMs, () => limit.abort());
       else limit.abort();
     });
     const onDownload = (latest: Download): void => {

@@ -1,4 +1,4 @@
-import type { Runtime } from '@mosaik/primitives';
+import { type Runtime, TurnBudget } from '@mosaik/primitives';
 import { keyOf } from '../log/log-key.ts';
 import type { Replay, ReplayedDatum, ReplayRecord } from '../replay/replay.ts';
 import type { SnapshotHead, ViewPosition } from '../wire/snapshots.ts';
@@ -28,19 +28,35 @@ interface LeadOptions<Out> {
 
 /**
  * Tries for a short time to apply the further datums of a large snapshot from the logs, which makes its download unnecessary. Ends at the first gap.
- * No later datum is applied, so the snapshot can still replace the state afterwards.
+ * No later datum is applied, so the snapshot can still replace the state afterwards. Nothing is applied until all have arrived, because the
+ * older snapshots of other nodes then remain usable.
  */
 export async function replayLead<Out>(head: SnapshotHead, options: LeadOptions<Out>): Promise<void> {
-  const { own, apply } = options;
+  const { runtime, own } = options;
   const limitMs = Math.min(head.bytes / BYTES_PER_MS, LIMIT_MS_MAX);
-  let left = coveredBy(head.positions) - coveredBy(own);
-  if (limitMs < LIMIT_MS_MIN || left > limitMs * DATUMS_PER_MS || !hasOnlyMoreData(head.positions, own))
+  const count = coveredBy(head.positions) - coveredBy(own);
+  if (limitMs < LIMIT_MS_MIN || count > limitMs * DATUMS_PER_MS || !hasOnlyMoreData(head.positions, own))
     return;
   const ends = new Map(head.positions.map((position) => [keyOf(position), position.next]));
+  const untilMs = runtime.now() + limitMs;
+  const datums: ReplayedDatum<Out>[] = [];
   for await (const record of recordsWithin(limitMs, options)) {
     if (record.type !== 'datum') return;
-    if (record.offset >= (ends.get(keyOf(record)) ?? 0)) continue;
-    if (!(await apply(record)) || --left === 0) return;
+    if (record.offset < (ends.get(keyOf(record)) ?? 0) && datums.push(record) === count) break;
+  }
+  if (datums.length === count) await applyUntil(untilMs, datums, options);
+}
+
+async function applyUntil<Out>(
+  untilMs: number,
+  datums: readonly ReplayedDatum<Out>[],
+  { runtime, apply }: LeadOptions<Out>,
+): Promise<void> {
+  const budget = new TurnBudget(runtime);
+  for (const datum of datums) {
+    const sinceMs = runtime.now();
+    if (sinceMs > untilMs || !(await apply(datum))) return;
+    await budget.spendMs(runtime.now() - sinceMs);
   }
 }
 

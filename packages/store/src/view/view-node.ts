@@ -265,10 +265,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
     if (this.#positions.addLogsOf(before)) this.#current = undefined;
-    else if (from !== 'storage' && !this.isClosing) {
-      this.#slot.save(this.#current);
-      this.#schedule.recordDownload(this.offset, data.length);
-    }
+    else if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
     this.#stats.restored = this.offset;
     if (from !== 'storage') this.#gaps.restored(before, this.#positions);
     this.events.emit({ type: 'restored', from, offset: this.offset });
@@ -296,7 +293,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #skip(gap: ReplayGap): void {
     this.#positions.skip(gap);
     this.#current = undefined;
-    this.#schedule.recordGap();
     this.#gaps.skipped(gap);
   }
 
@@ -330,7 +326,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   ): Promise<boolean> {
     if (record.type === 'caughtUp') {
       for (const gap of this.#positions.unreadGaps()) this.#skip(gap);
-      if (this.#schedule.isDueWhenCaughtUp(this.offset)) await this.#makeSnapshot();
+      await this.#makeSnapshot();
       this.#isCaughtUp = true;
       return true;
     }

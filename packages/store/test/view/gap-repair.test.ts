@@ -88,6 +88,7 @@ describe('a running view that meets a gap', () => {
 it.each([
   { downloadMs: 18_000, endsAtMs: 18_000, isAvoided: true },
   { downloadMs: 24_000, endsAtMs: 10_000, isAvoided: false },
+  { downloadMs: 19_000, endsAtMs: 10_000, isAvoided: false, producer: 'ef'.repeat(32) },
 ])(
   'after an outage of 20 s, a view waits $endsAtMs ms for a download of $downloadMs ms',
   async (expected) => {
@@ -108,6 +109,8 @@ it.each([
       });
       repair.received([{ type: 'caughtUp' } as never]);
       await world.sleep(20_000);
+      // The data that the node produces itself would expire during a longer wait.
+      if (expected.producer) repair.received([{ type: 'datum', producer: expected.producer } as never]);
       const sinceMs = world.now;
       expect(await repair.avoids(gap, new AbortController().signal)).toBe(expected.isAvoided);
       expect(world.now - sinceMs).toBeCloseTo(expected.endsAtMs, -2);

@@ -52,23 +52,6 @@ async function send({ streams }: Node, count: number, text = 'x'): Promise<void>
   for (const _ of range(0, count)) await producer.send(text);
 }
 
-it.each([
-  ['no snapshot of its own for a few further datums', 20, 0],
-  ['a snapshot of its own for many further datums', 400, 1],
-])('a new view that has downloaded a large snapshot makes %s', async (_, count, snapshots) => {
-  await inWorld({ seed: 1 }, async (world) => {
-    const { writer, late } = await startNodes(world, 'writer', 'late');
-    await writer.store.retain(Texts, { storage: memory() });
-    await send(writer, 1);
-    await writer.store.view(Texts, COUNT).when().caughtUp();
-    await send(writer, count);
-    await world.sleep(1_000);
-    const view = late.store.view(Texts, COUNT);
-    await view.when().caughtUp();
-    expect(view.stats).toMatchObject({ restored: 1, applied: count, snapshots });
-  });
-});
-
 describe('a large view that restarts behind the snapshot of another node', () => {
   it('replays a few datums instead of downloading the snapshot', () =>
     inWorld({ seed: 1 }, async (world) => {
@@ -99,7 +82,7 @@ describe('a large view that restarts behind the snapshot of another node', () =>
       using _ = { [Symbol.dispose]: setLogSink(() => {}) };
       const meanwhile: Absence['meanwhile'] = ({ writer }) =>
         writer.streams.producer(Texts).sendMany(['old', 'new', 'old']);
-      expect(await restartView(world, { meanwhile, definition: OldTexts })).toEqual({ count: 4, applied: 1 });
+      expect(await restartView(world, { meanwhile, definition: OldTexts })).toEqual({ count: 4, applied: 0 });
     }));
 
   it('downloads the snapshot if the log no longer has the datums', () =>

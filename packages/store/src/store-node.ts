@@ -48,7 +48,7 @@ import { logProtocol, storeIdOf, viewIdOf } from './wire/protocol.ts';
 /** Number of views, replays or retained streams that close in one turn of the event loop. A view takes up to 3 ms. */
 export const CLOSED_PER_TURN = 8;
 /** Time after which an alert explains why `close` has not resolved. */
-const SLOW_CLOSE_MS = 15_000;
+const SLOW_CLOSE_MS = 20_000;
 
 /** Number of requests that begin in one turn. One to this node itself takes about a millisecond, with its answer and first data. */
 const REQUESTS_PER_TURN = 16;

@@ -45,10 +45,11 @@ interface ServerOptions {
 export class CatchUpServer {
   readonly #options: ServerOptions;
   readonly #underWay = new Map<string, number>();
+  readonly #answers = new Map<string, number>();
   /** The latest of equal requests whose answers wait for a congested link. */
   readonly #deferred = new Map<string, Question>();
   readonly #readers: OpenSnapshots;
-  /** Number of snapshot chunks served. */
+  /** Number of snapshot chunks served, for statistics. */
   servedChunks = 0;
 
   constructor(options: ServerOptions) {
@@ -56,9 +57,9 @@ export class CatchUpServer {
     this.#readers = new OpenSnapshots(options.runtime, options.log);
   }
 
-  /** Whether a member has fetched from this one within the last minute, and has not reported yet that it has caught up. */
-  get isServing(): boolean {
-    return this.#options.leases.after !== undefined;
+  /** Returns the number of answers with data that a member has been sent since it connected, or 0 once it has caught up. */
+  answersTo(member: string): number {
+    return this.#answers.get(member) ?? 0;
   }
 
   /** Answers a request, unless the member has too many pending ones. */
@@ -84,6 +85,7 @@ export class CatchUpServer {
 
   /** Must be called when the connection to a member has ended. */
   disconnected(member: string): void {
+    this.#answers.delete(member);
     this.#readers.disconnected(member);
   }
 
@@ -93,6 +95,7 @@ export class CatchUpServer {
 
   /** Handles a request for no entries, with which a member reports that it has caught up. */
   #release(member: string): Promise<void> {
+    this.#answers.delete(member);
     this.#options.leases.release(member);
     return this.#readers.release(member);
   }
@@ -158,9 +161,14 @@ export class CatchUpServer {
     reply: Reply,
   ): Promise<void> {
     const entries = await this.#entries(from, to);
-    if (entries.length > 0) this.#options.leases.asked(member, (from - 1) as LogIndex);
+    if (entries.length > 0) this.#served(member, (from - 1) as LogIndex);
     reply({ kind: 'entries', id, from, entries });
     this.#options.log.free?.(entries);
+  }
+
+  #served(member: string, after: LogIndex): void {
+    this.#options.leases.asked(member, after);
+    this.#answers.set(member, this.answersTo(member) + 1);
   }
 
   async #entries(from: LogIndex, to: LogIndex): Promise<readonly Entry[]> {
@@ -196,7 +204,7 @@ export class CatchUpServer {
       reply({ kind: 'chunk', id, chunk: new Uint8Array(0) });
       return;
     }
-    this.#options.leases.asked(from, index);
+    this.#served(from, index);
     const chunk = await reader.read(position);
     this.servedChunks++;
     reply({ kind: 'chunk', id, chunk });

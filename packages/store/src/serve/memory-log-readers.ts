@@ -5,8 +5,8 @@ import type { ServedLog } from './served-log.ts';
 
 /** Time for which a closing node waits for readers, in ms. Producers wait as long for their consumers. */
 const DRAIN_MS = 5_000;
-/** Maximum number of times that this wait is extended for mirrors that keep reading. */
-const EXTENSIONS_MAX = 11;
+/** Maximum number of times that this wait is extended for mirrors that keep reading. It cannot be aborted, and the process may be killed after 30 s. */
+const EXTENSIONS_MAX = 2;
 const CHECK_MS = 10;
 
 interface Reader {

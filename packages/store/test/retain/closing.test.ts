@@ -7,7 +7,7 @@ import { dataIn, inWorld, range, startNodes, takeToMark } from '../support/clust
 
 const Lines = stream<string>('lines');
 
-it.each([10_000_000, 1_000_000])(
+it.each([10_000_000, 2_000_000])(
   'a closing node lets a mirror read the rest of its log in memory at %d bytes/s',
   async (bytesPerSecond) => {
     await inWorld({ seed: 1 }, async (world) => {

@@ -16,6 +16,7 @@ import {
   voterState,
   votersOf,
 } from './handover.ts';
+import { SuccessorFetches } from './successor-fetches.ts';
 
 /** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
 const EXTENSIONS_MAX = 11;
@@ -237,18 +238,16 @@ async function askRecentLeavers(member: MemberContext, signal: AbortSignal): Pro
 function startLimit(member: MemberContext, waitedMs: number, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
   let timer: Timer;
-  let transfers = 0;
+  const fetches = new SuccessorFetches(member);
   const wait = (extensions: number): void => {
     const progress = (): string =>
       [extensions < ELECTION_EXTENSIONS_MAX && member.works?.replica.status.term, ...votersOf(member)].join();
     const before = progress();
-    const { server } = member.works ?? {};
-    const [wasServing, chunks] = [server?.isServing, server?.servedChunks];
     const isExtended = (): boolean => {
-      const hasSent = server?.servedChunks !== chunks;
-      if (hasSent) transfers = Math.min(transfers + 1, TRANSFER_EXTENSIONS_MAX);
+      fetches.endPeriod();
+      const transfers = Math.min(fetches.periods, TRANSFER_EXTENSIONS_MAX);
       if (canHandOver(member)) return extensions < EXTENSIONS_MAX + transfers;
-      const isAdvancing = hasSent || wasServing || server?.isServing || progress() !== before;
+      const isAdvancing = fetches.isActive || progress() !== before;
       return extensions < EXTENSIONS_MAX && quorumNeedsLearners(member) && isAdvancing;
     };
     const leftMs = Math.max(0, settings.leaveTimeoutMs - (extensions === 0 ? waitedMs : 0));

@@ -176,7 +176,8 @@ function hasVote(member: MemberContext): boolean {
   return votersOf(member).some((id) => id === member.incarnation?.member);
 }
 
-function successors(member: MemberContext): readonly MemberStatus[] {
+/** Returns the writers that stay, and could take over from a leaving member. */
+export function successors(member: MemberContext): readonly MemberStatus[] {
   return member.peers
     .writers()
     .map(({ status }) => status)

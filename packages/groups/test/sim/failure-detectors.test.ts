@@ -159,8 +159,8 @@ describe('an idle group with learners', () => {
       inWorld({ seed }, async (world) => {
         const { leader, voters } = await startIdleGroup(world, 4);
         voters[first]?.host.crash({ mode: 'powerLoss' });
-        // It takes 2.8 to 4.2 s, depending on the phase of the probes.
-        await world.sleep(4_500);
+        // It takes 2.9 to 4.8 s in 200 cases, depending on the phase of the probes.
+        await world.sleep(5_000);
         voters[1 - first]?.host.crash({ mode: 'powerLoss' });
         await world.sleep(10_000);
         expect(leader.group.stats.role).toBe('leader');

@@ -81,6 +81,8 @@ it('a node reports that its clock differs from those of most peers, which name i
       /^the clock of this machine is 1 h \d min ahead of those of most peers$/,
     );
     expect(Math.abs(wrong.discovery.wallNow() - first.runtime.wallNow())).toBeLessThan(1_000);
+    // Each node reads the clocks of its peers at other times.
+    await world.until(() => second.why().text.includes('clock'), { withinMs: 10_000 });
     expect(second.why()).toMatchObject({
       code: 'ok',
       text: expect.stringMatching(/; the clock of \S+ is 1 h/),

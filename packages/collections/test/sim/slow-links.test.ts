@@ -33,7 +33,8 @@ it.each([
 it.each([
   ['passes its state on', 500_000, 0],
   ['passes its state on', 150_000, 0],
-  ['reports that its state is lost', 50_000, 1],
+  ['passes its state on', 50_000, 0],
+  ['reports that its state is lost', 5_000, 1],
 ])(
   'the only writer in memory %s if it closes while a newcomer fetches at %d B/s',
   (_, bytesPerSecond, alerts) =>

@@ -134,7 +134,7 @@ export interface ConsensusOptions {
    * Maximum time for which a leaving member waits for the others to take over leadership and, if it leaves for good, to remove its vote, in
    * ms. Should be longer than `demoteAfterMs`, because a vote is only removed when the other voters can do without it. Default 5000.
    * A voter that does not return waits up to twelve times as long if the group would end with it, and other members can still take over.
-   * Times in which it sends its snapshot do not count, up to 120 times in total. A voter on disk waits up to twelve times as long while
+   * Periods in which a successor fetches from it do not count, up to 120 in total. A voter on disk waits up to twelve times as long while
    * learners catch up and take over the votes that the quorum needs. Pending commands that wait for a snapshot add up to three times this time,
    * unless the group would end with this member and has another voter.
    */

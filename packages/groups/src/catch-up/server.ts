@@ -1,4 +1,4 @@
-import { abortable, type Runtime, type WaitOptions } from '@mosaik/primitives';
+import { abortable, type Runtime, setNewest, type WaitOptions } from '@mosaik/primitives';
 import type { Entry, LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage } from '@mosaik/raft-log';
 import type { Bond } from '../bonds/bond.ts';
@@ -16,6 +16,8 @@ const ANSWER_BYTES = 1024 * 1024;
 const UNDER_WAY_MAX = 16;
 /** Answers up to this size are sent on a congested link, too. A voter may need a few entries before its group can commit. */
 const SMALL_ANSWER_BYTES = 16 * 1024;
+/** Maximum number of members whose answers are counted. An answer may be read after its member has disconnected. */
+const COUNTED_MEMBERS_MAX = 1_024;
 
 /** A request from a member that is catching up. */
 export type Question = Extract<
@@ -168,7 +170,7 @@ export class CatchUpServer {
 
   #served(member: string, after: LogIndex): void {
     this.#options.leases.asked(member, after);
-    this.#answers.set(member, this.answersTo(member) + 1);
+    setNewest(this.#answers, member, this.answersTo(member) + 1, COUNTED_MEMBERS_MAX);
   }
 
   async #entries(from: LogIndex, to: LogIndex): Promise<readonly Entry[]> {

@@ -20,7 +20,7 @@ import { SuccessorFetches } from './successor-fetches.ts';
 
 /** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
 const EXTENSIONS_MAX = 11;
-/** Number of further extensions in which a member sends a state that would be lost with it. Under load, a transfer may begin again and again. */
+/** Maximum number of further extensions in which a successor fetches a state that would be lost with this member. Under load, it may never finish. */
 const TRANSFER_EXTENSIONS_MAX = 108;
 /** Number of extensions for which elections count as progress. With slow disks, they can take a whole period, or never end. */
 const ELECTION_EXTENSIONS_MAX = 2;

@@ -28,8 +28,8 @@ export interface RestoreOptions extends FetchViewOptions {
   readonly positions: Pick<ViewPositions, 'isBehind'>;
   /** Whether the view needs the current state of another node, because it is new or has met a gap. */
   readonly wantsFresh: boolean;
-  /** Called before the first download. The view may advance its positions by other means. */
-  readonly approach?: ((head: SnapshotHead) => Promise<void>) | undefined;
+  /** Called before the first download. The view may replay the further data of the snapshot instead. */
+  readonly replayLead?: ((head: SnapshotHead) => Promise<void>) | undefined;
   /** Called when the download of a snapshot begins or continues. */
   readonly onDownload?: ((download: Download) => void) | undefined;
   /** Returns the peers to ask. */
@@ -42,7 +42,7 @@ export interface RestoreOptions extends FetchViewOptions {
 }
 
 /** The options that depend on the reason for a restore. */
-export type RestoreRequest = Pick<RestoreOptions, 'positions' | 'signal' | 'approach' | 'onDownload'>;
+export type RestoreRequest = Pick<RestoreOptions, 'positions' | 'signal' | 'replayLead' | 'onDownload'>;
 
 interface Restore extends RestoreOptions {
   /** The latest download, which a further attempt can continue. */
@@ -68,14 +68,14 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
   }
 }
 
-/** Returns the newest snapshot that is still ahead of the view after it has approached that one. */
+/** Returns the newest snapshot that is still ahead of the view after it has tried to replay the lead of that one. */
 async function neededOf(
   restore: Restore,
   held: readonly HeldViewSnapshot[],
 ): Promise<SnapshotHead | undefined> {
   const head = newestOf(usefulOf(restore, held))?.head;
-  if (head === undefined || restore.approach === undefined || restore.download !== undefined) return head;
-  await restore.approach(head);
+  if (head === undefined || restore.replayLead === undefined || restore.download !== undefined) return head;
+  await restore.replayLead(head);
   return newestOf(usefulOf(restore, held))?.head;
 }
 

@@ -195,11 +195,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       await this.#peers.untilReplicaKnown(signal);
       await context.reach.budget.admit();
       const unofferedWaitMs = this.offset > 0 ? UNOFFERED_WAIT_MS : 0;
-      const approach = (head: SnapshotHead) => this.#replayLead(head, signal);
       await this.#peers.restore({
         positions: this.#positions,
         wantsFresh: this.offset === 0,
-        approach,
+        replayLead: (head) => this.#replayLead(head, signal),
         signal,
       });
       if (this.isClosing) return;

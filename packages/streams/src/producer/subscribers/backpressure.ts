@@ -104,10 +104,10 @@ export class Backpressure implements HeldProducer {
     const isFull = channel.isFull && channels.has(channel);
     if (!isFull && !this.#hasFull()) return;
     // The subscriptions with criteria of one peer share a limit, so hundreds of them become full together.
-    const mayWait = channels.size > CONSUMERS_PER_MS && (this.#isHeld || this.#full.has(channel));
+    const mayDelay = channels.size > CONSUMERS_PER_MS && (this.#isHeld || this.#full.has(channel));
     if (isFull) this.#full.add(channel);
     else this.#full.delete(channel);
-    if (isFull ? !mayWait : !this.#hasFull()) this.assess();
+    if (isFull ? !mayDelay : !this.#hasFull()) this.assess();
     else this.#assessSoon();
   }
 

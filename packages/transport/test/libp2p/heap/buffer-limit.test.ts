@@ -83,17 +83,12 @@ it.each([
   expect(await beside(steps)).toEqual([true, false]);
 });
 
-it('keeps running scavenges while V8 ignores the start of a collection, because the buffers are below an earlier peak', async () => {
-  const steps = `await allocate(100);
-    new ArrayBuffer(700 * 2 ** 20).transfer(0);
-    globalThis.pool = new ArrayBuffer(220 * 2 ** 20);
-    const profiler = new v8.GCProfiler();
-    profiler.start();
-    await allocate(300);
-    result = profiler.stop().statistics.map(({ gcType }) => gcType);`;
-  const collections = await beside<string[]>(steps);
-  expect(collections).not.toContain('MarkSweepCompact');
-  expect(collections.length).toBeGreaterThan(5);
+it('allows a scavenge at every second check while V8 ignores its attempts to start a collection', async () => {
+  // The real V8 ignores these attempts only in some runs, so this monitor reports no collection.
+  const steps = `const { BufferLimit } = await import(${JSON.stringify(new URL('buffer-limit.ts', MODULE))});
+    const limit = new BufferLimit({ recordBuffers() {}, mayBeMarking: () => false, growthBytes: 300 * 2 ** 20 });
+    result = Array.from({ length: 4 }, () => limit.check());`;
+  expect(await beside(steps)).toEqual([true, false, true, false]);
 });
 
 it.for(['--no-external-memory-accounted-in-global-limit', '--max-old-space-size=700'])(

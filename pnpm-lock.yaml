@@ -295,8 +295,8 @@ catalogs:
       specifier: 1.7.0
       version: 1.7.0
     hono:
-      specifier: 5.0.10
-      version: 5.0.10
+      specifier: 5.0.11
+      version: 5.0.11
     ioredis:
       specifier: 6.2.0
       version: 6.2.0
@@ -576,10 +576,10 @@ importers:
     dependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.1(hono@5.0.10)
+        version: 2.2.1(hono@5.0.11)
       hono:
         specifier: 'catalog:'
-        version: 5.0.10
+        version: 5.0.11
       mosaik:
         specifier: workspace:*
         version: link:../../packages/mosaik
@@ -2713,8 +2713,8 @@ packages:
   hashlru@2.3.0:
     resolution: {integrity: sha512-0cMsjjIC8I+D3M44pOQdsy0OHXGLVz6Z0beRuufhKa0KfaD2wGwAev6jILzXsd3/vpnNQJmWyZtIILqM1N+n5A==}
 
-  hono@5.0.10:
-    resolution: {integrity: sha512-OH31GpzzgCwmOhDeKvGfl32/CSjhB9KfvDuBvw3uruuLIWWwPjlTCiiflUaKzp2ejLBwGfv5uyRE/ZtJSMVfRw==}
+  hono@5.0.11:
+    resolution: {integrity: sha512-T4chLpFZDbQxTNZHoN/JrdlZ5ou0TOuubbX3JNMSyO4UNVvYDc9+4mdoSeXMqySoxWyLpKg1Hqn3nxdwSRz36Q==}
     engines: {node: '>=22.12.0'}
 
   import-in-the-middle@3.7.2:
@@ -3456,9 +3456,9 @@ snapshots:
       protobufjs: 7.6.6
       yargs: 17.7.3
 
-  '@hono/node-server@2.2.1(hono@5.0.10)':
+  '@hono/node-server@2.2.1(hono@5.0.11)':
     dependencies:
-      hono: 5.0.10
+      hono: 5.0.11
 
   '@ioredis/commands@2.4.0': {}
 
@@ -4627,7 +4627,7 @@ snapshots:
 
   hashlru@2.3.0: {}
 
-  hono@5.0.10: {}
+  hono@5.0.11: {}
 
   import-in-the-middle@3.7.2:
     dependencies:

@@ -45,7 +45,7 @@ catalog:
   fast-check: 5.0.1
   fossil-delta: 2.0.0
   get-east-asian-width: 1.7.0
-  hono: 5.0.10
+  hono: 5.0.11
   ioredis: 6.2.0
   it-length-prefixed: 11.0.1
   jose: 6.3.3

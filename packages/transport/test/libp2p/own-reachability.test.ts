@@ -37,7 +37,9 @@ async function setup(settings: Pick<Libp2pTransportOptions, 'portForwarder'> = {
       return a;
     },
   };
-  const reachability = new OwnReachability({
+  /** The addresses of the node at each reported change. */
+  const published: (readonly string[])[] = [];
+  const reachability: OwnReachability = new OwnReachability({
     node: Object.assign(node, {
       services: { addresses: { own: () => [`${LISTENER}/p2p/12D3KooW`] } },
       getConnections: () => [],
@@ -45,7 +47,7 @@ async function setup(settings: Pick<Libp2pTransportOptions, 'portForwarder'> = {
     scope: createScope({ runtime, name: 'test', onError: () => {} }),
     transport: transport as unknown as Transport,
     settings,
-    onChange: () => {},
+    onChange: () => void published.push(reachability.addresses),
   });
   let id = 0;
   const emit = (type: string, detail: object): boolean =>
@@ -65,7 +67,7 @@ async function setup(settings: Pick<Libp2pTransportOptions, 'portForwarder'> = {
   await reconnect(BEHIND_NAT);
   const confirm = (): void => reachability.onGreeting(requests.at(-1)?.nonce as Uint8Array);
   const addresses = (): string[] => reachability.addresses.map((address) => address.replace(/\/p2p\/.*/, ''));
-  return { runtime, reachability, requests, reconnect, confirm, addresses };
+  return { runtime, reachability, requests, reconnect, confirm, addresses, published };
 }
 
 describe('a node behind a NAT', () => {
@@ -87,6 +89,19 @@ describe('a node behind a NAT', () => {
     confirm();
     expect(reachability.current.relays).toBeUndefined();
     expect(addresses()).toEqual([LISTENER, '/ip4/192.0.2.7/tcp/4747']);
+  });
+
+  it('withdraws its public address at once when the address of the NAT changes', async () => {
+    const { runtime, reconnect, confirm, published } = await setup();
+    confirm();
+    // The node then asks its relay to confirm the address again.
+    await runtime.advance(600_000);
+    expect(published.at(-1)).toContainEqual(expect.stringContaining('/192.0.2.7/'));
+    const before = published.length;
+    // Not awaited, because the answer of the relay reports a change, too.
+    void reconnect('/ip4/192.0.2.8/tcp/40000');
+    expect(published.length).toBeGreaterThan(before);
+    expect(published.at(-1)).not.toContainEqual(expect.stringContaining('/192.0.2.7/'));
   });
 
   it('reports once in the log why its port is not forwarded, and in its description until it is', async () => {

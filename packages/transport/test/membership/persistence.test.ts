@@ -51,7 +51,7 @@ describe('saved revocations', () => {
     expect(restarted.revocations.value).toMatchObject([{ peer: member.peerId }]);
   });
 
-  it('are written only when they change', async () => {
+  it('are written only when they change, and need no timer in between', async () => {
     const runtime = manualRuntime();
     const file = new MemoryFile();
     const membership = membershipAt(new Clock());
@@ -61,6 +61,7 @@ describe('saved revocations', () => {
     await revokeMember(membership);
     await runtime.advance(HOUR_MS);
     expect(file.writes).toBe(2);
+    expect(runtime.pendingTimers).toBe(0);
   });
 
   it('are not changed in a damaged file', async () => {

@@ -1,11 +1,15 @@
-/** Sends appended blocks to the thread that writes, in order and in batches. */
+/** Sends appended blocks to the thread that writes, in batches. */
+import { IndexedQueue, InFlightMap } from '@mosaik/primitives';
 import type { RetainedBlock } from '../log/log-storage.ts';
 import { type AppendBlocks, HEAD_NUMBERS } from './messages.ts';
 
 /** Maximum number of batches in transit. While the disk is busy with one, the next one is already available. */
 const BATCHES_IN_FLIGHT_MAX = 4;
 const BATCH_BYTES_MAX = 2 * 1024 * 1024;
-const BATCH_BLOCKS_MAX = 4_096;
+/** Size from which the turn of a log ends. */
+const TURN_BYTES = 64 * 1024;
+/** A smaller block counts with this size, because its row takes as long to write. */
+const BLOCK_BYTES_MIN = 1_024;
 
 /** The log that a block is appended to. */
 export interface AppendOrigin {
@@ -32,9 +36,13 @@ export interface PlacedBlock {
   readonly position: number;
 }
 
+/** The blocks of each log keep their order. Logs take turns, so that a quiet one does not wait for the backlogs of the others. */
 export class Appender {
   readonly #write: (work: AppendBlocks) => Promise<unknown>;
-  readonly #queue: PendingAppend[] = [];
+  /** The waiting blocks of each log that has any. */
+  readonly #queues = new InFlightMap<AppendOrigin, PendingAppend[]>();
+  /** These logs, in the order of their turns. */
+  readonly #turns = new IndexedQueue<AppendOrigin>();
   #inFlight = 0;
   #isScheduled = false;
 
@@ -45,7 +53,7 @@ export class Appender {
   /** Appends a block. Resolves when it is durable. Blocks that are appended in one turn of the event loop are sent together. */
   append(origin: AppendOrigin, { block, position }: PlacedBlock): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    this.#queue.push({ origin, block, position, resolve, reject });
+    this.#queueOf(origin).push({ origin, block, position, resolve, reject });
     if (!this.#isScheduled && this.#inFlight < BATCHES_IN_FLIGHT_MAX) {
       this.#isScheduled = true;
       queueMicrotask(() => {
@@ -56,8 +64,17 @@ export class Appender {
     return promise;
   }
 
+  #queueOf(origin: AppendOrigin): PendingAppend[] {
+    const known = this.#queues.get(origin);
+    if (known !== undefined) return known;
+    const queue: PendingAppend[] = [];
+    this.#queues.set(origin, queue);
+    this.#turns.push(origin);
+    return queue;
+  }
+
   #flush(): void {
-    while (this.#inFlight < BATCHES_IN_FLIGHT_MAX && this.#queue.length > 0) {
+    while (this.#inFlight < BATCHES_IN_FLIGHT_MAX && this.#queues.size > 0) {
       const batch = this.#take();
       if (batch.length > 0) this.#send(batch);
     }
@@ -65,18 +82,21 @@ export class Appender {
 
   /** Returns the next batch. Omits blocks of logs that have failed. */
   #take(): PendingAppend[] {
-    let bytes = 0;
-    let count = 0;
-    for (const { block } of this.#queue) {
-      bytes += block.bytes.length;
-      if (count === BATCH_BLOCKS_MAX || (count > 0 && bytes > BATCH_BYTES_MAX)) break;
-      count++;
-    }
     const batch: PendingAppend[] = [];
-    for (const pending of this.#queue.splice(0, count)) {
-      const { failure } = pending.origin;
-      if (failure === undefined) batch.push(pending);
-      else pending.reject(failure);
+    let bytes = 0;
+    for (let origin = this.#turns.at(0); origin !== undefined; origin = this.#turns.at(0)) {
+      const queue = this.#queueOf(origin);
+      const turn = turnOf(queue);
+      if (bytes > 0 && bytes + turn.bytes > BATCH_BYTES_MAX) break;
+      bytes += turn.bytes;
+      const { failure } = origin;
+      for (const pending of queue.splice(0, turn.blocks)) {
+        if (failure === undefined) batch.push(pending);
+        else pending.reject(failure);
+      }
+      this.#turns.shift();
+      if (queue.length > 0) this.#turns.push(origin);
+      else this.#queues.delete(origin);
     }
     return batch;
   }
@@ -105,6 +125,17 @@ export class Appender {
     this.#inFlight--;
     this.#flush();
   }
+}
+
+/** Returns the number and the size of the blocks that a log writes in its next turn. */
+function turnOf(queue: readonly PendingAppend[]): { readonly blocks: number; readonly bytes: number } {
+  let [blocks, bytes] = [0, 0];
+  for (const { block } of queue) {
+    blocks++;
+    bytes += Math.max(block.bytes.length, BLOCK_BYTES_MIN);
+    if (bytes >= TURN_BYTES) break;
+  }
+  return { blocks, bytes };
 }
 
 /**

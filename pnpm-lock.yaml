@@ -1215,9 +1215,6 @@ importers:
       '@libp2p/tcp':
         specifier: 'catalog:'
         version: 11.0.37
-      '@libp2p/tls':
-        specifier: 'catalog:'
-        version: 3.1.20
       '@libp2p/utils':
         specifier: 'catalog:'
         version: 7.4.9

@@ -2,6 +2,7 @@ import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { MessageStream, StreamMessageEvent } from '@libp2p/interface';
+import { ConnectionDuplex } from './connection-duplex.ts';
 
 /**
  * Returns the stream on which TLS runs for a connection: its socket if it has one, and otherwise a stream over the connection, for example
@@ -13,9 +14,7 @@ export async function adoptSocket(connection: MessageStream): Promise<Duplex> {
     await takeSocket(connection, socket);
     return socket;
   }
-  // Loaded only when a connection needs it, because loading the package takes 45 ms.
-  const { toNodeDuplex } = await import('@libp2p/tls/utils');
-  return toNodeDuplex(connection);
+  return new ConnectionDuplex(connection);
 }
 
 /** Detaches the socket from its connection. Data that was read but not consumed is put back into the socket. */

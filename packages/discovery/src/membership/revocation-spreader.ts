@@ -33,10 +33,17 @@ interface SpreaderOptions {
   readonly chooseNeighbour: () => PeerId | undefined;
   /** Returns the other nodes of the catalog. */
   readonly peers: () => readonly PeerId[];
-  /** Sends a revocation to all nodes. */
-  readonly publish: (revocation: Uint8Array) => void;
+  /** Sends a revocation to all nodes but its `source`. */
+  readonly publish: (revocation: Uint8Array, source?: PeerId) => void;
   /** Called when the pass of a peer has expired or was revoked. */
   readonly onExpelled: (peer: PeerId, problem: MembershipProblem) => void;
+}
+
+/** A comparison by which a peer confirms revocations from the user. */
+interface Confirmation {
+  /** Whether it still waits for the previous one, and will therefore cover all current revocations. */
+  isWaiting: boolean;
+  readonly done: Promise<void>;
 }
 
 /**
@@ -49,6 +56,8 @@ export class RevocationSpreader {
   #digested: { readonly revocations: readonly Revocation[]; readonly digest: Uint8Array } | undefined;
   /** Resolves when the last received list is applied. A comparison waits for it, so that it does not fetch the same list. */
   #applied: Promise<unknown> | undefined;
+  /** The last unfinished confirmation of each peer. */
+  readonly #confirmations = new Map<PeerId, Confirmation>();
 
   constructor(options: SpreaderOptions) {
     this.#options = options;
@@ -78,7 +87,7 @@ export class RevocationSpreader {
   async revoke(given: Uint8Array): Promise<number> {
     // The caller may reuse its memory.
     const revocation = given instanceof Uint8Array ? new Uint8Array(given) : given;
-    const { scope, transport } = this.#options;
+    const { transport } = this.#options;
     const outcome = await transport.membership.revoke(revocation);
     if (outcome === 'invalid' || outcome === 'foreign')
       throw new InvalidArgumentError(
@@ -91,9 +100,26 @@ export class RevocationSpreader {
     const neighbours = [...transport.connections.value.keys()].filter(isMember).sort();
     const members = neighbours.length > 0 ? neighbours : this.#options.peers().filter(isMember);
     const compared = await Promise.allSettled(
-      members.slice(0, CONFIRMATIONS_MAX).map((peer) => this.#compare(peer, scope.signal)),
+      members.slice(0, CONFIRMATIONS_MAX).map((peer) => this.#confirm(peer)),
     );
     return compared.filter(({ status }) => status === 'fulfilled').length;
+  }
+
+  /** Resolves when a peer has all current revocations. Concurrent calls share a comparison, because the peer accepts only a few links. */
+  #confirm(peer: PeerId): Promise<void> {
+    const last = this.#confirmations.get(peer);
+    if (last?.isWaiting === true) return last.done;
+    const compare = async (): Promise<void> => {
+      next.isWaiting = false;
+      try {
+        await this.#compare(peer, this.#options.scope.signal);
+      } finally {
+        if (this.#confirmations.get(peer) === next) this.#confirmations.delete(peer);
+      }
+    };
+    const next: Confirmation = { isWaiting: true, done: Promise.allSettled([last?.done]).then(compare) };
+    this.#confirmations.set(peer, next);
+    return next.done;
   }
 
   /** Compares revocations with a peer in the background. The next comparison makes up for a failure. */
@@ -124,7 +150,7 @@ export class RevocationSpreader {
       await link.send({ kind: 'digest', digest: this.#digest() });
       const answer = await link.receive({ signal: within });
       if (answer?.kind !== 'revocations') return;
-      await this.#take(answer.revocations);
+      await this.#take(answer.revocations, peer);
       await link.send({ kind: 'revocations', revocations: this.#missingIn(answer.revocations) });
       // The other side closes the link when it has applied them.
       await link.receive({ signal: within });
@@ -147,25 +173,25 @@ export class RevocationSpreader {
     if (!equalBytes(question.digest, this.#digest())) {
       await link.send({ kind: 'revocations', revocations: this.#missingIn([]) });
       const answer = await link.receive({ signal });
-      if (answer?.kind === 'revocations') await this.#take(answer.revocations);
+      if (answer?.kind === 'revocations') await this.#take(answer.revocations, link.peer);
     }
     await link.close();
   }
 
   /** Applies a list, and makes further comparisons wait for it. */
-  #take(revocations: readonly Uint8Array[]): Promise<void> {
-    const applied = this.#apply(revocations);
+  #take(revocations: readonly Uint8Array[], source: PeerId): Promise<void> {
+    const applied = this.#apply(revocations, source);
     this.#applied = Promise.allSettled([applied]);
     return applied;
   }
 
   /** Applies received revocations. Stops at the first invalid one, because checking signatures takes time. */
-  async #apply(revocations: readonly Uint8Array[]): Promise<void> {
+  async #apply(revocations: readonly Uint8Array[], source: PeerId): Promise<void> {
     const { scope, transport, publish } = this.#options;
     for await (const [revocation, outcome] of transport.membership.revokeAll(revocations, scope)) {
       if (outcome === 'invalid') return;
       // Other neighbours may not have it either.
-      if (outcome === 'new') publish(revocation);
+      if (outcome === 'new') publish(revocation, source);
     }
   }
 

@@ -148,7 +148,7 @@ export class DiscoveryWiring {
       intervalMs: this.settings.syncIntervalMs,
       chooseNeighbour: () => this.overlay.chooseNeighbour(),
       peers: () => this.state.peers(),
-      publish: (bytes) => this.gossip.publish({ kind: 'revocation', bytes }),
+      publish: (bytes, source) => this.gossip.publish({ kind: 'revocation', bytes }, source),
       onExpelled: (peer, { code }) => {
         const entry = this.state.get(peer)?.entry;
         this.updates.expel(peer);

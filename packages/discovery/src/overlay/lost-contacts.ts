@@ -1,5 +1,11 @@
 import { jitter, type PeerId, randomInt, type Scope, type Timer } from '@mosaik/primitives';
-import { type Address, isAtRelay, withoutPeerId } from '@mosaik/transport';
+import {
+  type Address,
+  isAtRelay,
+  NotAdmittedError,
+  PeerUnreachableError,
+  withoutPeerId,
+} from '@mosaik/transport';
 
 /** Maximum number of remembered peers. The one that was lost first is removed first. */
 const MAX_CONTACTS = 1_024;
@@ -32,6 +38,12 @@ interface LostContactsOptions {
   readonly isDialling: (peer: PeerId) => boolean;
   readonly dial: (peer: PeerId, addresses: readonly Address[]) => void;
   readonly onForgotten: (peer: PeerId) => void;
+}
+
+/** Whether a dial has failed because the process of the peer has ended, or because a pass is not valid. A partition causes neither. */
+export function isRefusal(thrown: unknown): boolean {
+  if (thrown instanceof NotAdmittedError) return thrown.problem !== undefined;
+  return thrown instanceof PeerUnreachableError && thrown.reason === 'refused';
 }
 
 /** Dials the peers that disconnected without announcing it, so that the network reunites after a partition. */
@@ -68,7 +80,7 @@ export class LostContacts {
     return this.#contacts.has(peer);
   }
 
-  /** Reports that the host of a peer has refused a dial. Its process has probably crashed, and will contact this network itself if it restarts. */
+  /** Reports a dial that has failed with a refusal. The peer will contact this network itself when it restarts, or gets a new pass. */
   refused(peer: PeerId): void {
     const { scope, count } = this.#options;
     const contact = this.#contacts.get(peer);

@@ -1,14 +1,8 @@
 import { jitter, type PeerId, type Scope, sample, type Timer, withTimeout } from '@mosaik/primitives';
-import {
-  type Address,
-  type Connection,
-  isAtRelay,
-  PeerUnreachableError,
-  type Transport,
-} from '@mosaik/transport';
+import { type Address, type Connection, isAtRelay, type Transport } from '@mosaik/transport';
 import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { Bootstrap } from './bootstrap.ts';
-import { LostContacts } from './lost-contacts.ts';
+import { isRefusal, LostContacts } from './lost-contacts.ts';
 
 /** Interval between checks of the number of connections while it is too low or too high. */
 const TICK_MS = 1_000;
@@ -310,9 +304,8 @@ export class Overlay {
         onReached(peer);
       } catch (thrown) {
         this.#failedAtMs.set(peer, scope.runtime.now());
-        const isRefused = thrown instanceof PeerUnreachableError && thrown.reason === 'refused';
         // A peer that restarts cannot find the network while its bootstrap nodes are down.
-        if (isRefused && this.bootstrapProblems.size === 0) this.#lost.refused(peer);
+        if (isRefusal(thrown) && this.bootstrapProblems.size === 0) this.#lost.refused(peer);
         if (!signal.aborted) this.#onUnreachable(peer);
       } finally {
         this.#dialling.delete(peer);

@@ -114,6 +114,42 @@ describe('a network with an authority', () => {
       expect(others.every(({ discovery }) => discovery.catalog.get(peerId)?.hasRole('matcher'))).toBe(true);
     });
   });
+
+  it('rarely dials a node whose pass expired long ago, which returns at once with a new pass', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const network = new PassNetwork(world, 2);
+      await network.startAll();
+      const member = await network.add();
+      const { transport } = await network.add();
+      await transport.membership.renew(await network.pass(transport, [], 5_000));
+      await world.sleep(300_000);
+      using open = vi.spyOn(member.transport, 'open');
+      await world.sleep(60_000);
+      const dials = open.mock.calls.filter(([peer]) => peer === transport.local.peerId);
+      expect(dials.length).toBeGreaterThan(0);
+      expect(dials.length).toBeLessThan(8);
+      await transport.membership.renew(await network.pass(transport, []));
+      await world.sleep(WITHIN_MS);
+      expect(knowEachOther(network.nodes)).toBe(true);
+    });
+  });
+
+  it('confirms each of many concurrent revocations only when the members have it', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const network = new PassNetwork(world, 3);
+      await network.startAll();
+      const [first] = network.nodes as [Node, ...Node[]];
+      const revoke = async (_: unknown, index: number): Promise<unknown> => {
+        const peer = uniqueId<PeerId>(`former ${index}`);
+        const revocation = await network.revocation(first, peer);
+        await world.sleep(index / 4);
+        const confirmed = await first.discovery.revoke(revocation);
+        const lists = network.nodes.map(({ transport }) => transport.membership.revocations.value);
+        return [confirmed, lists.every((list) => list.some((known) => known.peer === peer))];
+      };
+      expect(await Promise.all(Array.from({ length: 40 }, revoke))).toEqual(Array(40).fill([2, true]));
+    });
+  });
 });
 
 const faults = {

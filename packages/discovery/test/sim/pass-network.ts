@@ -56,6 +56,14 @@ export class PassNetwork {
     await this.untilKnown(this.nodes);
   }
 
+  /** Starts a further node, whose address is not a bootstrap address. */
+  async add(): Promise<Node> {
+    const node = await this.#start(this.#world.host(`node-${this.nodes.length}`));
+    this.nodes.push(node);
+    await this.untilKnown(this.nodes);
+    return node;
+  }
+
   /** Ends the process of a node and starts the next one, with the pass that the node had. */
   async restart(index: number, mode: 'kill' | 'powerLoss' = 'kill'): Promise<void> {
     const { host, transport } = this.nodes[index] as Node;

@@ -13,7 +13,13 @@ const result = fc.oneof<fc.Arbitrary<StoredResult>[]>(
   fc.uint8Array({ maxLength: 160, size: 'max' }),
   fc.uint8Array({ maxLength: 20 }).map((bytes) => new StoredError(bytes)),
 );
-const step = fc.record({ results: fc.array(result, { minLength: 1, maxLength: 9 }), unsettled: fc.nat(8) });
+const step = fc.record({
+  results: fc.array(result, { minLength: 1, maxLength: 9 }),
+  unsettled: fc.nat(8),
+  /** Numbers of entries and of commands of other sessions that precede the run. */
+  entries: fc.nat(1),
+  commands: fc.nat(1),
+});
 
 /** The simple second implementation, which stores and drops one result at a time. */
 class Model {
@@ -46,14 +52,16 @@ it('a session keeps the same results whether they were stored in runs, one by on
       const model = new Model();
       const steady = new Session(INDEX, 0);
       let restored = new Session(INDEX, 0);
-      for (const { results, unsettled } of steps) {
+      let [index, others] = [INDEX, 0];
+      for (const { results, unsettled, entries, commands } of steps) {
+        [index, others] = [(index + entries) as LogIndex, others + commands];
         restored = Session.read(new ByteReader(encoded(restored)));
         const sequence = model.next;
         model.kept = model.kept.slice(Math.max(0, model.kept.length - unsettled));
         for (const stored of results) model.settle(stored);
         for (const session of [steady, restored]) {
           session.forgetUpTo(sequence - 1 - unsettled);
-          session.settle({ index: INDEX, sequence, results }, LIMITS);
+          session.settle({ index, sequence: sequence + others, results }, LIMITS);
           expect(keptBy(session)).toEqual(model.kept);
         }
         expect(encoded(restored)).toEqual(encoded(steady));

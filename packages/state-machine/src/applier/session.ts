@@ -131,17 +131,23 @@ export class Session {
   /** @throws {DecodeError} */
   static read(reader: ByteReader): Session {
     const [lastIndex, lastMs, next] = [reader.varint(), reader.varint(), reader.varint()];
-    const runs: SettledRun[] = [];
+    const runs: KeptRun['run'][] = [];
+    let count = 0;
     for (let left = reader.count(3); left > 0; left--) {
       const kind = reader.byte();
       const index = reader.varint() as LogIndex;
       const sequence = kind === APPLIED || kind === FAILED ? reader.varint() : undefined;
       const bytes = reader.sized().slice();
       // Without its number, a result counts as dropped. Later results always have one.
-      if (sequence !== undefined)
-        runs.push({ index, sequence, results: [kind === FAILED ? new StoredError(bytes) : bytes] });
+      if (sequence === undefined) continue;
+      const result = kind === FAILED ? new StoredError(bytes) : bytes;
+      const last = runs.at(-1);
+      if (last?.index === index && last.sequence + last.results.length === sequence)
+        last.results.push(result);
+      else runs.push({ index, sequence, results: [result] });
+      count++;
     }
-    const session = new Session(lastIndex as LogIndex, lastMs, next - runs.length);
+    const session = new Session(lastIndex as LogIndex, lastMs, next - count);
     for (const run of runs) session.#keep(run);
     return session;
   }

@@ -14,6 +14,8 @@ export class ConnectionDuplex extends Duplex {
   constructor(connection: MessageStream) {
     super();
     this.#connection = connection;
+    // The connection may fail before TLS listens for errors, which would end the process.
+    this.on('error', () => {});
     connection.addEventListener('message', ({ data }) => this.#receive(data));
     connection.addEventListener('close', ({ error }) => this.destroy(error));
   }

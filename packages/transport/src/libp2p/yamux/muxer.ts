@@ -5,6 +5,7 @@ import { Uint8ArrayList } from 'uint8arraylist';
 import { ESTABLISHED, type FlowControl } from '../../adapter/flow-control.ts';
 import { joinLastChunks } from '../../link/channel.ts';
 import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader, WINDOW_UPDATE } from './frames.ts';
+import { UnsentControls } from './unsent-controls.ts';
 
 /** Value of a ping whose answer contains the time of its arrival, instead of this value. Yamux counts its own pings from 0. */
 const TIMED_PING = 0xffff_ffff;
@@ -80,6 +81,7 @@ function withOwnFrames(created: StreamMuxer, connection: MessageStream & DirectS
     if (data instanceof Uint8Array) reader.push(data);
     else for (const chunk of data) reader.push(chunk);
   };
+  const controls = new UnsentControls();
   muxer.sendFrame = (header, data) => {
     // All connections have this field, although only the type of streams declares it.
     const { writeStatus } = connection as Stream;
@@ -87,7 +89,12 @@ function withOwnFrames(created: StreamMuxer, connection: MessageStream & DirectS
     // Data can still arrive then. Yamux answers it within a listener, where the error of a write would be uncaught.
     if (header.type !== DATA && isClosed) return false;
     try {
-      return muxer.send(encodeFrame(header, data));
+      const frame = encodeFrame(header, data);
+      const { byteLength } = frame;
+      const hasRoom = muxer.send(frame);
+      if (controls.add(byteLength, header.type === DATA, connection.writeBufferLength))
+        connection.abort(new Error('the peer does not read the answers that it requests'));
+      return hasRoom;
     } catch (thrown) {
       // Noise aborts a connection after 2^32 frames. Its streams report that by their events, and the node connects again.
       if (connection.status === 'aborted') return false;

@@ -62,6 +62,14 @@ it('pauses the connection until its received data is read', () => {
   expect(connection.isPaused).toBe(false);
 });
 
+it('causes no uncaught error if the connection is aborted before TLS uses it', async () => {
+  const connection = new NarrowConnection();
+  const duplex = new ConnectionDuplex(connection);
+  connection.abort(new Error('reset'));
+  await turn();
+  expect(duplex.closed).toBe(true);
+});
+
 it('fails a waiting write when the connection is aborted', async () => {
   const connection = new NarrowConnection();
   const duplex = new ConnectionDuplex(connection);

@@ -12,6 +12,7 @@ import {
   sendChunks,
   sendPing,
 } from '../../../src/libp2p/yamux/muxer.ts';
+import { UNSENT_CONTROLS_MAX } from '../../../src/libp2p/yamux/unsent-controls.ts';
 import { freeWhenSent } from '../../../src/link/buffer-lease.ts';
 import { manualRuntime } from '../../kit/manual-runtime.ts';
 
@@ -105,6 +106,20 @@ describe('the muxer', () => {
     const chunks = [...((await received).data as Uint8ArrayList)];
     expect(chunks.length).toBeLessThan(100);
     expect(Buffer.concat(chunks).equals(sent)).toBe(true);
+  });
+
+  it.each([
+    { peer: 'reads none', isFull: true, status: 'aborted' },
+    { peer: 'reads all', isFull: false, status: 'open' },
+  ])('leaves a connection $status if its peer $peer of many answers to pings', async ({ isFull, status }) => {
+    const { ourConnection } = await connect();
+    Object.assign(ourConnection, {
+      sendData: ({ byteLength }: Uint8ArrayList) => ({ sentBytes: byteLength, canSendMore: !isFull }),
+    });
+    const ping = Uint8Array.of(0, 2, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1);
+    for (let count = 0; count < UNSENT_CONTROLS_MAX + 2; count++)
+      (ourConnection as DirectSource).onBytes?.(ping);
+    expect(ourConnection.status).toBe(status);
   });
 
   it('aborts the connection instead of throwing when it directly receives an invalid frame', async () => {

@@ -26,7 +26,7 @@ import type { FunctionMetrics } from '../metrics.ts';
 import { copyOfOptions, requireIterable } from './arguments.ts';
 import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
-import { chooseHandler, type HandlerLoad } from './choice.ts';
+import { chooseHandler, type HandlerLoad, loadOf } from './choice.ts';
 import { HandlerRecord } from './handler-record.ts';
 import { HedgeDelay } from './hedge-delay.ts';
 import { HedgedCall } from './hedged-call.ts';
@@ -267,7 +267,7 @@ export class CallerNode {
     const { runtime } = scope;
     const lineKey = (settings.requireIf ?? settings.ticketRules) === undefined ? definition.id : this;
     const load: HandlerLoad = {
-      inFlight,
+      of: (peer) => loadOf(links.inFlight(peer, definition.id), inFlight(peer)),
       preferred: (handlers) => this.record.preferred(links.reachable(handlers)),
       lastResponder: () => this.record.lastResponder,
     };

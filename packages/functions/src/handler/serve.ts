@@ -11,6 +11,8 @@ import type { ReceivedCall } from './handled-call.ts';
 
 /** Maximum number of calls on one link that this node has received and not ended. */
 const CALLS_PER_LINK_MAX = 16_384;
+/** Number of calls that each function may have beyond that limit, so that the backlogs of others do not lock it out. */
+const RESERVED_CALLS = 16;
 
 /** Runs the calls of one function. */
 export interface CallTarget {
@@ -79,7 +81,8 @@ function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<vo
   const { id, flags } = frame;
   const { functionId, remainingMs, attempt, trace, part } = decodeCall(frame);
   const target = options.find(functionId);
-  if (target === undefined || multiplexer.size >= CALLS_PER_LINK_MAX) {
+  const isFull = multiplexer.size >= CALLS_PER_LINK_MAX && multiplexer.sizeOf(functionId) >= RESERVED_CALLS;
+  if (target === undefined || isFull) {
     const refusal =
       target === undefined
         ? { code: FunctionCode.NotFound, message: 'this node does not handle the function' }

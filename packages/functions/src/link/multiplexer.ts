@@ -66,6 +66,7 @@ export class Multiplexer {
   // A program may call a new name for each session. Removing idle states at once would allocate one for each sequential call.
   readonly #polls = new SweptMap<FunctionId, Polls>(({ isIdle }) => !isIdle);
   readonly #unconfirmed = new SweptMap<FunctionId, UnconfirmedCalls>(({ isIdle }) => !isIdle);
+  readonly #counts = new SweptMap<FunctionId, { calls: number }>(({ calls }) => calls > 0);
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
@@ -90,6 +91,11 @@ export class Multiplexer {
   /** Number of calls. */
   get size(): number {
     return this.#calls.size;
+  }
+
+  /** Returns the number of calls of a function. */
+  sizeOf(id: FunctionId): number {
+    return this.#counts.get(id)?.calls ?? 0;
   }
 
   /** Size for the next part of a large message. */
@@ -127,9 +133,13 @@ export class Multiplexer {
 
   add(call: LinkCall): void {
     this.#calls.set(call.id, call);
+    const count = this.#counts.get(call.functionId);
+    if (count === undefined) this.#counts.set(call.functionId, { calls: 1 });
+    else count.calls++;
   }
 
   remove(call: LinkCall): void {
+    if (this.#calls.has(call.id)) (this.#counts.get(call.functionId) as { calls: number }).calls--;
     this.#calls.delete(call.id);
     // Otherwise the queue would keep the unsent message in memory while the link is full.
     this.#ready.delete(call);

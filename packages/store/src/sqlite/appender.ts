@@ -6,10 +6,10 @@ import { type AppendBlocks, HEAD_NUMBERS } from './messages.ts';
 /** Maximum number of batches in transit. While the disk is busy with one, the next one is already available. */
 const BATCHES_IN_FLIGHT_MAX = 4;
 const BATCH_BYTES_MAX = 2 * 1024 * 1024;
-/** Size from which the turn of a log ends. */
-const TURN_BYTES = 64 * 1024;
+/** Size from which the turn of a log ends. With shorter turns, more transactions would write the last page of each log. */
+const TURN_BYTES = 128 * 1024;
 /** A smaller block counts with this size, because its row takes as long to write. */
-const BLOCK_BYTES_MIN = 1_024;
+const BLOCK_BYTES_MIN = 512;
 
 /** The log that a block is appended to. */
 export interface AppendOrigin {
@@ -40,7 +40,7 @@ export interface PlacedBlock {
 export class Appender {
   readonly #write: (work: AppendBlocks) => Promise<unknown>;
   /** The waiting blocks of each log that has any. */
-  readonly #queues = new InFlightMap<AppendOrigin, PendingAppend[]>();
+  readonly #queues = new InFlightMap<AppendOrigin, IndexedQueue<PendingAppend>>();
   /** These logs, in the order of their turns. */
   readonly #turns = new IndexedQueue<AppendOrigin>();
   #inFlight = 0;
@@ -64,10 +64,10 @@ export class Appender {
     return promise;
   }
 
-  #queueOf(origin: AppendOrigin): PendingAppend[] {
+  #queueOf(origin: AppendOrigin): IndexedQueue<PendingAppend> {
     const known = this.#queues.get(origin);
     if (known !== undefined) return known;
-    const queue: PendingAppend[] = [];
+    const queue = new IndexedQueue<PendingAppend>();
     this.#queues.set(origin, queue);
     this.#turns.push(origin);
     return queue;
@@ -90,7 +90,8 @@ export class Appender {
       if (bytes > 0 && bytes + turn.bytes > BATCH_BYTES_MAX) break;
       bytes += turn.bytes;
       const { failure } = origin;
-      for (const pending of queue.splice(0, turn.blocks)) {
+      for (let left = turn.blocks; left > 0; left--) {
+        const pending = queue.shift() as PendingAppend;
         if (failure === undefined) batch.push(pending);
         else pending.reject(failure);
       }
@@ -128,13 +129,10 @@ export class Appender {
 }
 
 /** Returns the number and the size of the blocks that a log writes in its next turn. */
-function turnOf(queue: readonly PendingAppend[]): { readonly blocks: number; readonly bytes: number } {
+function turnOf(queue: IndexedQueue<PendingAppend>): { readonly blocks: number; readonly bytes: number } {
   let [blocks, bytes] = [0, 0];
-  for (const { block } of queue) {
-    blocks++;
-    bytes += Math.max(block.bytes.length, BLOCK_BYTES_MIN);
-    if (bytes >= TURN_BYTES) break;
-  }
+  while (blocks < queue.length && bytes < TURN_BYTES)
+    bytes += Math.max((queue.at(blocks++) as PendingAppend).block.bytes.length, BLOCK_BYTES_MIN);
   return { blocks, bytes };
 }
 

@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { blockTable } from '../../src/sqlite/block-row.ts';
 import type { LogRecord } from '../../src/sqlite/records.ts';
 import type { ChunkTable } from '../../src/sqlite/snapshot-table.ts';
@@ -42,12 +42,12 @@ it('a step grows only with the blocks that were appended while old ones waited',
     counts.push(count);
     return Array(count).fill(LARGE);
   };
-  const found = { table: { sweep } as LogTable, record: { kept: { offset: 1 } } as LogRecord };
+  const found = { table: { sweep } as unknown as LogTable, record: { kept: { offset: 1 } } as LogRecord };
   const sweeper = new Sweeper({} as ChunkTable);
-  sweeper.noteAppended(700_000);
+  sweeper.noteAppended(700_000, 0);
   sweeper.addLog(1);
   sweeper.step({ find: () => found, drop: () => {} });
-  sweeper.noteAppended(500);
+  sweeper.noteAppended(500, 0);
   sweeper.step({ find: () => found, drop: () => {} });
   expect(counts).toEqual([32, 1_000]);
 });
@@ -61,7 +61,7 @@ it.each([
     removed += count;
     return Array(count).fill(10);
   };
-  const found = { table: { sweep } as LogTable, record: { kept: { offset: 1 } } as LogRecord };
+  const found = { table: { sweep } as unknown as LogTable, record: { kept: { offset: 1 } } as LogRecord };
   const sweeper = new Sweeper({} as ChunkTable);
   sweeper.addLog(1);
   sweeper.step({ find: () => found, drop: () => {} }, { isNearlyFull });
@@ -88,14 +88,14 @@ it('replaced snapshots and logs are both removed while more of each keep arrivin
 it('a step covers 16 logs, however many blocks were appended', () => {
   const sweeper = new Sweeper({} as ChunkTable);
   for (let log = 0; log < 200; log++) sweeper.addLog(log);
-  sweeper.noteAppended(2_000);
+  sweeper.noteAppended(2_000, 0);
   expect(step(sweeper)).toHaveLength(16);
 });
 
 it('a step drops up to 16 removed logs', () => {
   const sweeper = new Sweeper({} as ChunkTable);
   for (let log = 0; log < 200; log++) sweeper.addLog(log);
-  sweeper.noteAppended(100);
+  sweeper.noteAppended(100, 0);
   const found = {
     table: { sweep: () => [] } as unknown as LogTable,
     record: { isRemoved: true } as LogRecord,
@@ -105,9 +105,28 @@ it('a step drops up to 16 removed logs', () => {
   expect(dropped).toHaveLength(16);
 });
 
+it.each([
+  { appended: 'tiny blocks', bytes: 10, expected: [3, 3, 3, 3, 3, 3, 2] },
+  { appended: 'large blocks', bytes: 40_000, expected: [9, 9, 2] },
+])('steps remove about 2 MiB of large blocks, or twice the size of 100 appended $appended', (load) => {
+  using database = new DatabaseSync(':memory:');
+  LogTable.create(database, 1);
+  for (let first = 0; first < 20; first++)
+    database.exec(`INSERT INTO ${blockTable(1)} VALUES (${first}, ${first + 1}, 0, 0, 1000000, 0, 0, x'00')`);
+  const found = { table: new LogTable(database, 1), record: { kept: { offset: 20 } } as LogRecord };
+  using sweep = vi.spyOn(found.table, 'sweep');
+  const sweeper = new Sweeper({} as ChunkTable);
+  sweeper.addLog(1);
+  while (!sweeper.isIdle) {
+    sweeper.noteAppended(100, 100 * load.bytes);
+    sweeper.step({ find: () => found, drop: () => {} });
+  }
+  expect(sweep.mock.results.map(({ value }) => value.length)).toEqual(load.expected);
+});
+
 it('a block is removed although its stored size is damaged', () => {
   using database = new DatabaseSync(':memory:');
   LogTable.create(database, 1);
   database.exec(`INSERT INTO ${blockTable(1)} VALUES (0, 1, 0, 0, 1 << 60, 0, 0, x'00')`);
-  expect(new LogTable(database, 1).sweep(1, 32)).toHaveLength(1);
+  expect(new LogTable(database, 1).sweep(1, 32, 1_000)).toHaveLength(1);
 });

@@ -45,8 +45,10 @@ export class LogTable {
       `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first > ? ORDER BY first LIMIT 1`,
     );
     // A damaged size must not stop the removal of its row.
-    this.#sweep = database.prepare(`DELETE FROM ${table} WHERE first IN
-      (SELECT first FROM ${table} WHERE first < ? ORDER BY first LIMIT ?) RETURNING max(CAST(size AS REAL), 0) AS size`);
+    this.#sweep = database.prepare(`
+      WITH oldest AS (SELECT first, max(CAST(size AS REAL), 0) AS size FROM ${table} WHERE first < ? ORDER BY first LIMIT ?),
+        summed AS (SELECT first, total(size) OVER (ORDER BY first ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS earlier FROM oldest)
+      DELETE FROM ${table} WHERE first IN (SELECT first FROM summed WHERE earlier < ?) RETURNING max(CAST(size AS REAL), 0) AS size`);
   }
 
   static create(database: DatabaseSync, log: number): void {
@@ -125,8 +127,8 @@ export class LogTable {
     }
   }
 
-  /** Removes up to `count` blocks that begin below an offset. Returns their sizes in bytes. */
-  sweep(below: number, count: number): number[] {
-    return this.#sweep.all(below, count).map(({ size }) => Number(size));
+  /** Removes up to `count` blocks that begin below an offset, and stops when they have reached `maxBytes`. Returns their sizes in bytes. */
+  sweep(below: number, count: number, maxBytes: number): number[] {
+    return this.#sweep.all(below, count, maxBytes).map(({ size }) => Number(size));
   }
 }

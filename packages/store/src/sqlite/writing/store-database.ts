@@ -100,7 +100,8 @@ export class StoreDatabase {
       for (const work of works) this.#insert(work, changed);
       this.room.requireReserve();
     });
-    for (const { heads } of works) this.#sweeper.noteAppended(heads.length / HEAD_NUMBERS);
+    for (const { heads, bytes } of works)
+      this.#sweeper.noteAppended(heads.length / HEAD_NUMBERS, bytes.length);
   }
 
   #insert({ heads, bytes }: AppendBlocks, changed: Map<number, LogRecord>): void {

@@ -9,6 +9,8 @@ import type { LogTable } from './log-table.ts';
 const STEP_BLOCKS_MIN = 32;
 /** Minimum size of the blocks to remove in one step. Each step is a transaction, which writes several pages. */
 const STEP_BYTES_MIN = 64 * 1024;
+/** Size of the removed blocks at which a step ends, unless more than half as much was appended. SQLite reads all pages of a block to free them. */
+const STEP_BYTES_MAX = 2 * 1024 * 1024;
 /** Approximate size of a row without its block. */
 const ROW_BYTES = 48;
 /** Maximum number of logs in one step. Each changes at least one page. */
@@ -31,7 +33,7 @@ export class Sweeper {
   readonly #logs = new Set<number>();
   /** Snapshots that are not current, with their sizes. */
   readonly #snapshots = new Map<number, number>();
-  #appendedSinceStep = 0;
+  #appendedSinceStep = { blocks: 0, bytes: 0 };
   #wasSnapshotsTurn = false;
   #lastLogs: number[] = [];
   /** The snapshots of which the last step has left nothing. */
@@ -55,10 +57,12 @@ export class Sweeper {
     }
   }
 
-  /** Counts appended blocks. The next step removes twice as many, so that removal keeps up with writing. */
-  noteAppended(blocks: number): void {
+  /** Counts appended blocks. The next step removes twice as many blocks or bytes, so that removal keeps up with writing. */
+  noteAppended(blocks: number, bytes: number): void {
     // The blocks of a time without retention would otherwise allow a single step of any size.
-    if (this.#logs.size > 0) this.#appendedSinceStep += blocks;
+    if (this.#logs.size === 0) return;
+    this.#appendedSinceStep.blocks += blocks;
+    this.#appendedSinceStep.bytes += bytes + blocks * ROW_BYTES;
   }
 
   addLog(log: number): void {
@@ -95,8 +99,10 @@ export class Sweeper {
   }
 
   #sweepLogs({ find, drop }: SweptLogs, bytes: number): void {
-    const left = { blocks: Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep), bytes };
-    this.#appendedSinceStep = 0;
+    const appended = this.#appendedSinceStep;
+    this.#appendedSinceStep = { blocks: 0, bytes: 0 };
+    const blocks = Math.max(STEP_BLOCKS_MIN, 2 * appended.blocks);
+    const left = { blocks, bytes, maxBytes: Math.max(STEP_BYTES_MAX, 2 * appended.bytes) };
     for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
       this.#lastLogs.push(log);
       const { table, record } = find(log);
@@ -116,13 +122,23 @@ export class Sweeper {
   }
 }
 
-/** Removes blocks below an offset until `left` has neither blocks nor bytes. Returns whether the log has no more such blocks. */
-function sweepLog(table: LogTable, below: number, left: { blocks: number; bytes: number }): boolean {
+/** The rest of a step. It ends when it has removed both `blocks` and `bytes`, or `maxBytes`. */
+interface StepRest {
+  blocks: number;
+  bytes: number;
+  maxBytes: number;
+}
+
+/** Removes blocks below an offset until the step ends. Returns whether the log has no more such blocks. */
+function sweepLog(table: LogTable, below: number, left: StepRest): boolean {
   while (left.blocks > 0 || left.bytes > 0) {
     const count = left.blocks > 0 ? left.blocks : STEP_BLOCKS_MIN;
-    const sizes = table.sweep(below, count);
+    const sizes = table.sweep(below, count, left.maxBytes);
     left.blocks -= sizes.length;
-    for (const size of sizes) left.bytes -= ROW_BYTES + size;
+    const bytes = sizes.reduce((sum, size) => sum + size, 0);
+    left.bytes -= bytes + sizes.length * ROW_BYTES;
+    left.maxBytes -= bytes;
+    if (left.maxBytes <= 0) return false;
     if (sizes.length < count) return true;
   }
   return false;

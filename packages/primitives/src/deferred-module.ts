@@ -1,3 +1,6 @@
+import { systemRuntime } from './runtime/system.ts';
+import { yieldNow } from './runtime/wait.ts';
+
 /** A module that is imported when it is first needed. */
 export interface DeferredModule<Exports> {
   /** The exports of the module, or undefined until it has been loaded. */
@@ -13,13 +16,20 @@ export function deferredModule<Exports>(importModule: () => Promise<Exports>): D
   const deferred = {
     loaded: undefined as Exports | undefined,
     async load(): Promise<Exports> {
-      deferred.loaded ??= await importModule();
+      deferred.loaded ??= await inNextTurn(await importModule());
       notLoaded.delete(deferred);
       return deferred.loaded;
     },
   };
   notLoaded.add(deferred);
   return deferred;
+}
+
+/** Separates the loading of a module from its first use, because each blocks the event loop. A single yield can end before timers have run. */
+async function inNextTurn<Exports>(exports: Exports): Promise<Exports> {
+  await yieldNow(systemRuntime);
+  await yieldNow(systemRuntime);
+  return exports;
 }
 
 /** Loads all deferred modules. The simulator calls this before a run, which cannot wait for `import()`. Undefined if all are loaded. */

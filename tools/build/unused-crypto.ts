@@ -40,6 +40,11 @@ export const UNUSED_CRYPTO: readonly UnusedCode[] = [
     reason: 'the peer id of an Ed25519 key contains the key, and not its hash',
   },
   {
+    module: '@chainsafe/as-sha256/lib/index.js',
+    replacement: "export function digest() { throw new Error('Noise uses the hash of Node'); }",
+    reason: 'Noise imports this WebAssembly, but uses the hash of Node',
+  },
+  {
     module: '@noble/curves/abstract/modular.js',
     names: ['FpSqrt', 'tonelliShanks', 'fromBytes', 'invertBatch', 'cmov'],
     onlyInBrowsers: true,

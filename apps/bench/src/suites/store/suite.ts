@@ -5,6 +5,7 @@ import type { StoreContender } from './contender.ts';
 import { startJetStream } from './jetstream.ts';
 import { largeViewNames, measureLargeView } from './large-view.ts';
 import { startMosaikStore, startMosaikView } from './mosaik.ts';
+import { measureSharedFile, sharedFileNames } from './shared-file.ts';
 
 const IN_FLIGHT = 256;
 const APPENDED = 50_000;
@@ -24,8 +25,8 @@ const join: ResultName = {
 export const storeSuite: Suite = {
   name: 'store',
   about: 'datums of 75 bytes, retained in files and replayed, compared with JetStream',
-  results: [append.name, replay.name, appendInMemory.name, join.name, ...largeViewNames],
-  extras: [appendInMemory.name, ...largeViewNames],
+  results: [append.name, replay.name, appendInMemory.name, join.name, ...largeViewNames, ...sharedFileNames],
+  extras: [appendInMemory.name, ...largeViewNames, ...sharedFileNames],
   async run(context) {
     const { nats } = context.peers;
     await using peer = nats === undefined ? undefined : await startJetStream(nats);
@@ -52,6 +53,7 @@ export const storeSuite: Suite = {
     });
     await context.measure([appendInMemory.name, join.name], () => measureView(context));
     await context.measure(largeViewNames, () => measureLargeView(context));
+    await context.measure(sharedFileNames, () => measureSharedFile(context));
   },
 };
 

@@ -153,6 +153,24 @@ it('a revocation fails if only a revoked bootstrap node receives it', { timeout:
   await bootstrap.code;
 });
 
+it('a revocation also sends an earlier one that has reached no node', { timeout: 60_000 }, async () => {
+  const shop = new Shop();
+  using terminal = shop.terminal;
+  const first = await shop.start();
+  const [guest, other] = [await shop.join('guest', 'matcher'), await shop.join('other', 'archive')];
+  first.interrupt();
+  await first.code;
+  expect((await terminal.run(['authority', 'revoke', guest, '--timeout', '200ms'])).code).toBe(1);
+  terminal.env['MOSAIK_BOOTSTRAP'] = undefined;
+  const second = await shop.bootstrap(shop.flags('seed'));
+  expect((await shop.peers('guest')).code).toBe(0);
+  expect((await terminal.run(['authority', 'revoke', other])).code).toBe(0);
+  const refused = await terminal.run(['peers', '--timeout', '1s', ...shop.flags('guest')]);
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('revoked') });
+  second.interrupt();
+  await second.code;
+});
+
 it('a revocation fails while the node is a member by the pass of a former authority', {
   timeout: 60_000,
 }, async () => {

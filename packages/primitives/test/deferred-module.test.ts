@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 import { deferredModule, loadDeferredModules } from '../src/index.ts';
 
@@ -12,6 +13,18 @@ it('a deferred module is imported again after a failure, and not after a success
     'exports',
   ]);
   expect(importModule).toHaveBeenCalledTimes(2);
+});
+
+it('a timer that became due while a module was imported runs before the module is used', async () => {
+  const onTimer = vi.fn();
+  const deferred = deferredModule(async () => {
+    // After I/O, the callbacks of `setImmediate` run before the timers.
+    await stat('.');
+    setTimeout(onTimer, 1);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3);
+  });
+  await deferred.load();
+  expect(onTimer).toHaveBeenCalled();
 });
 
 it('loadDeferredModules loads the modules that are not loaded yet', async () => {

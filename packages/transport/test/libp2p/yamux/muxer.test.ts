@@ -109,9 +109,9 @@ describe('the muxer', () => {
   });
 
   it.each([
-    { peer: 'reads none', isFull: true, status: 'aborted' },
-    { peer: 'reads all', isFull: false, status: 'open' },
-  ])('leaves a connection $status if its peer $peer of many answers to pings', async ({ isFull, status }) => {
+    { title: 'aborts a connection whose peer reads no answers to its pings', isFull: true, status: 'aborted' },
+    { title: 'keeps a connection whose peer reads the answers to its pings', isFull: false, status: 'open' },
+  ])('$title', async ({ isFull, status }) => {
     const { ourConnection } = await connect();
     Object.assign(ourConnection, {
       sendData: ({ byteLength }: Uint8ArrayList) => ({ sentBytes: byteLength, canSendMore: !isFull }),

@@ -180,7 +180,9 @@ export class FunctionsNode extends Closable implements Functions {
       scope: this.#scope,
       isClosed: () => this.#refusesCalls,
       links: hasStream ? this.#streamLinks : this.#singleLinks,
-      inFlight: (peer) => this.#singleLinks.inFlight(peer) + this.#streamLinks.inFlight(peer),
+      // Streams can be idle for hours, and would keep single calls away from their handler.
+      inFlight: (peer) =>
+        this.#singleLinks.inFlight(peer) + (hasStream ? this.#streamLinks.inFlight(peer) : 0),
       metrics: functionMetrics(this.#options.transport.metrics, definition.name),
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,

@@ -9,19 +9,22 @@ export interface DeferredModule<Exports> {
   load(): Promise<Exports>;
 }
 
-const notLoaded = new Set<DeferredModule<unknown>>();
+/** For each module that is not loaded yet, a function that loads it without any timer. A test may have replaced those. */
+const notLoaded = new Set<() => Promise<unknown>>();
 
 /** Declares a module that is imported on demand. Call it once, at the top level of a module, so that {@link loadDeferredModules} finds it. */
 export function deferredModule<Exports>(importModule: () => Promise<Exports>): DeferredModule<Exports> {
   const deferred = {
     loaded: undefined as Exports | undefined,
-    async load(): Promise<Exports> {
-      deferred.loaded ??= await inNextTurn(await importModule());
-      notLoaded.delete(deferred);
-      return deferred.loaded;
-    },
+    load: async (): Promise<Exports> => deferred.loaded ?? keep(await inNextTurn(await importModule())),
   };
-  notLoaded.add(deferred);
+  const loadAtOnce = async (): Promise<Exports> => keep(await importModule());
+  const keep = (exports: Exports): Exports => {
+    deferred.loaded = exports;
+    notLoaded.delete(loadAtOnce);
+    return exports;
+  };
+  notLoaded.add(loadAtOnce);
   return deferred;
 }
 
@@ -34,5 +37,5 @@ async function inNextTurn<Exports>(exports: Exports): Promise<Exports> {
 
 /** Loads all deferred modules. The simulator calls this before a run, which cannot wait for `import()`. Undefined if all are loaded. */
 export function loadDeferredModules(): Promise<unknown> | undefined {
-  return notLoaded.size === 0 ? undefined : Promise.all([...notLoaded].map((deferred) => deferred.load()));
+  return notLoaded.size === 0 ? undefined : Promise.all([...notLoaded].map((load) => load()));
 }

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { deferredModule, loadDeferredModules } from '../src/index.ts';
 
 it('a deferred module is imported again after a failure, and not after a success', async () => {
@@ -22,12 +22,15 @@ it('a timer that became due while a module was imported runs before the module i
     await stat('.');
     setTimeout(onTimer, 1);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3);
+    return 'exports';
   });
   await deferred.load();
   expect(onTimer).toHaveBeenCalled();
 });
 
-it('loadDeferredModules loads the modules that are not loaded yet', async () => {
+it('loadDeferredModules loads the modules that are not loaded yet, also with fake timers', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
   const deferred = deferredModule(async () => 'exports');
   await loadDeferredModules();
   expect(deferred.loaded).toBe('exports');

@@ -226,15 +226,15 @@ async function spread(context: Context, authority: Authority, revoked: PeerId): 
   try {
     await using network = await joinToInspect({ ...context, settings });
     shown = network.transport.membership.passOf(revoked);
-    let newest: Uint8Array | undefined;
+    let unsent: Uint8Array | undefined;
     for (const { peer, revokedUpTo: serial, expiresAtMs } of authority.peers.toReversed()) {
       if (serial === undefined || expiresAtMs < nowMs) continue;
       const { bytes } = await issueRevocation({ network: id, peer, serial, expiresAtMs }, signer);
       if (peer === revoked) confirmed = await network.discovery.revoke(bytes);
-      else if ((await network.transport.membership.revoke(bytes)) === 'new') newest = bytes;
+      else if ((await network.transport.membership.revoke(bytes)) === 'new') unsent = bytes;
     }
     // The members that confirm one revocation receive all others, too.
-    if (newest !== undefined) await network.discovery.revoke(newest);
+    if (unsent !== undefined) await network.discovery.revoke(unsent);
   } catch (cause) {
     throw new Failure(
       ExitCode.Failed,

@@ -80,7 +80,7 @@ export class LostContacts {
     return this.#contacts.has(peer);
   }
 
-  /** Reports a dial that has failed with a refusal. The peer will contact this network itself when it restarts, or gets a new pass. */
+  /** Reports a dial that has failed with a refusal. A node that restarts or gets a new pass is alone, so it dials the others itself. */
   refused(peer: PeerId): void {
     const { scope, count } = this.#options;
     const contact = this.#contacts.get(peer);

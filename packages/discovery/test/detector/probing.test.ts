@@ -36,17 +36,20 @@ describe('the rotation', () => {
     },
   );
 
-  it.each([0, 3])('lets its host work every 4 s, with %i neighbours and rare probes', async (count) => {
-    const host = new ScriptedHost(names(count), { probeIntervalMs: 60_000 });
-    const times: number[] = [];
-    Object.assign(host, { beforeSleep: () => times.push(host.nowMs) });
-    await host.run(async () => {
-      host.detector.start();
-      await host.world.sleep(120_000);
-    });
-    const gaps = [...times, 120_000].map((time, index) => time - (times[index - 1] ?? 0));
-    expect(Math.max(...gaps)).toBeLessThanOrEqual(4_000.001);
-  });
+  it.each([0, 3])(
+    'calls beforeSleep at least every 4 s, with %i neighbours and rare probes',
+    async (count) => {
+      const host = new ScriptedHost(names(count), { probeIntervalMs: 60_000 });
+      const times: number[] = [];
+      Object.assign(host, { beforeSleep: () => times.push(host.nowMs) });
+      await host.run(async () => {
+        host.detector.start();
+        await host.world.sleep(120_000);
+      });
+      const gaps = [...times, 120_000].map((time, index) => time - (times[index - 1] ?? 0));
+      expect(Math.max(...gaps)).toBeLessThanOrEqual(4_000.001);
+    },
+  );
 
   it('replaces neighbours that disconnect', async () => {
     const host = new ScriptedHost(names(3));

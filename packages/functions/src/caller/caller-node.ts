@@ -26,7 +26,7 @@ import type { FunctionMetrics } from '../metrics.ts';
 import { copyOfOptions, requireIterable } from './arguments.ts';
 import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
-import { chooseHandler, type HandlerLoad, loadOf } from './choice.ts';
+import { chooseHandler, type HandlerLoad } from './choice.ts';
 import { HandlerRecord } from './handler-record.ts';
 import { HedgeDelay } from './hedge-delay.ts';
 import { HedgedCall } from './hedged-call.ts';
@@ -52,7 +52,7 @@ interface CallerNodeOptions {
   /** Whether the node accepts no further calls. */
   readonly isClosed: () => boolean;
   readonly links: CallLinks;
-  /** Number of unanswered calls of all functions to a peer. */
+  /** Number of unanswered calls of all functions to a peer. Streams count only for other streams. */
   readonly inFlight: (peer: PeerInfo['peer']) => number;
   readonly metrics: FunctionMetrics;
   /** Returns the known handlers of the function, this node included. */
@@ -267,7 +267,7 @@ export class CallerNode {
     const { runtime } = scope;
     const lineKey = (settings.requireIf ?? settings.ticketRules) === undefined ? definition.id : this;
     const load: HandlerLoad = {
-      of: (peer) => loadOf(links.inFlight(peer, definition.id), inFlight(peer)),
+      inFlight,
       preferred: (handlers) => this.record.preferred(links.reachable(handlers)),
       lastResponder: () => this.record.lastResponder,
     };

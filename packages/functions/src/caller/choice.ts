@@ -3,8 +3,8 @@ import { type PeerId, type Runtime, randomInt } from '@mosaik/primitives';
 
 /** What the choice of a handler is based on. */
 export interface HandlerLoad {
-  /** Returns the load that this node causes at a peer. See {@link loadOf}. */
-  readonly of: (peer: PeerId) => number;
+  /** Number of calls of this node that the peer has not answered yet. */
+  readonly inFlight: (peer: PeerId) => number;
   /** Returns the handler that has sent the last response. */
   readonly lastResponder: () => PeerId | undefined;
   /** Returns the handlers that have not failed or refused a call recently. */
@@ -32,19 +32,12 @@ export function chooseHandler(
   const otherIndex = randomInt(runtime, candidates.length - 1);
   const first = candidates[firstIndex] as PeerInfo;
   const other = candidates[otherIndex < firstIndex ? otherIndex : otherIndex + 1] as PeerInfo;
-  const difference = load.of(first.peer) - load.of(other.peer) || roundTripOf(first) - roundTripOf(other);
+  const difference =
+    load.inFlight(first.peer) - load.inFlight(other.peer) || roundTripOf(first) - roundTripOf(other);
   const chosen = difference > 0 ? other : first;
   const last = load.lastResponder();
-  if (last === undefined || load.of(last) >= load.of(chosen.peer)) return chosen;
+  if (last === undefined || load.inFlight(last) >= load.inFlight(chosen.peer)) return chosen;
   return candidates.find(({ peer }) => peer === last) ?? chosen;
-}
-
-/**
- * Combines the unanswered calls of one function with those of all. The latter only decide between equal numbers, because each function has its own
- * limits at a handler. Otherwise the idle streams of one function would keep all other calls away from their node.
- */
-export function loadOf(own: number, all: number): number {
-  return own + all / (all + 1);
 }
 
 /** An unmeasured round trip counts as a long one, because the connection is yet to be opened. */

@@ -1,4 +1,4 @@
-import { type FunctionId, type PeerId, type Scope, toError, type WaitOptions } from '@mosaik/primitives';
+import { type PeerId, type Scope, toError, type WaitOptions } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
 import { encodeFrame, Kind } from '../link/frame.ts';
@@ -42,10 +42,9 @@ export class CallLinks {
     });
   }
 
-  /** Number of calls that a peer has not answered yet, of one function or of all. */
-  inFlight(peer: PeerId, id?: FunctionId): number {
-    const multiplexer = this.#links.get(peer)?.multiplexer;
-    return (id === undefined ? multiplexer?.size : multiplexer?.sizeOf(id)) ?? 0;
+  /** Number of calls that a peer has not answered yet. */
+  inFlight(peer: PeerId): number {
+    return this.#links.get(peer)?.multiplexer.size ?? 0;
   }
 
   /** Returns the calls on the link to a peer. Opens the link if necessary; the calls then wait for it. */

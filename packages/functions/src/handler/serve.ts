@@ -11,7 +11,7 @@ import type { ReceivedCall } from './handled-call.ts';
 
 /** Maximum number of calls on one link that this node has received and not ended. */
 const CALLS_PER_LINK_MAX = 16_384;
-/** Number of calls that each function may have beyond that limit, so that the backlogs of others do not lock it out. */
+/** A function with fewer calls is accepted on a full link, so that the backlogs of others cannot lock it out. */
 const RESERVED_CALLS = 16;
 
 /** Runs the calls of one function. */

@@ -5,21 +5,37 @@ import { inWorld, startNodes } from '../support/cluster.ts';
 const Quick = fn<null, string>('quick');
 const never = (): Promise<never> => new Promise(() => {});
 
-it('spreads calls evenly, although one handler has many waiting calls of another function', () =>
+it('spreads calls evenly, although one handler has many idle streams', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { caller, ...handlers } = await startNodes(world, 'caller', 'a', 'b');
-    const Poll = fn<null, never>('poll');
-    handlers.a.functions.handler(Poll, never);
+    const Watch = fn<null, null>('watch', { stream: 'response' });
+    const watched = handlers.a.functions.handler(Watch, async function* () {
+      yield await never();
+    });
     for (const [name, { functions }] of Object.entries(handlers))
       functions.handler(Quick, () => world.sleep(20).then(() => name));
-    const [poll, quick] = [caller.functions.caller(Poll), caller.functions.caller(Quick)];
+    const [watch, quick] = [caller.functions.caller(Watch), caller.functions.caller(Quick)];
     await quick.when().available().minimumOf(2);
-    for (let count = 0; count < 200; count++) poll(null).catch(() => {});
-    await world.sleep(1_000);
+    for (let count = 0; count < 200; count++) Array.fromAsync(watch(null)).catch(() => {});
+    await world.until(() => watched.stats.running === 200);
     const names = await Promise.all(Array.from({ length: 100 }, () => quick(null)));
     expect(names.filter((name) => name === 'a')).toHaveLength(50);
-    // Between equal numbers, the calls of the other function still decide.
-    expect(await quick(null)).toBe('b');
+  }));
+
+it('avoids a handler that hangs in the calls of another function', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, ...handlers } = await startNodes(world, 'caller', 'a', 'b');
+    const Other = fn<null, never>('other');
+    const hung = handlers.a.functions.handler(Other, never);
+    for (const [name, { functions }] of Object.entries(handlers)) functions.handler(Quick, () => name);
+    const quick = caller.functions.caller(Quick);
+    await quick.when().available().minimumOf(2);
+    for (let count = 0; count < 10; count++)
+      caller.functions
+        .caller(Other)(null)
+        .catch(() => {});
+    await world.until(() => hung.stats.running === 10);
+    expect(await Promise.all([quick(null), quick(null), quick(null)])).toEqual(['b', 'b', 'b']);
   }));
 
 it('runs a call although the backlogs of other functions fill the link', { tags: 'slow' }, () =>

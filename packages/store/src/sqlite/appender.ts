@@ -41,7 +41,7 @@ export class Appender {
   readonly #write: (work: AppendBlocks) => Promise<unknown>;
   /** The waiting blocks of each log that has any. */
   readonly #queues = new InFlightMap<AppendOrigin, IndexedQueue<PendingAppend>>();
-  /** These logs, in the order of their turns. */
+  /** Logs with waiting blocks, in the order of their turns. */
   readonly #turns = new IndexedQueue<AppendOrigin>();
   #inFlight = 0;
   #isScheduled = false;

@@ -1,6 +1,6 @@
 /**
- * Saves the snapshots of each view in the order of the calls. Small ones share a transaction. A large one is written in chunks, so that appended
- * blocks and the small snapshots of other views do not wait for all of it.
+ * Saves snapshots in the order of the calls. Small ones share a transaction. A large one is written in chunks, so that appended blocks do
+ * not wait for all of it.
  */
 import { LogStorageError } from '../log/errors.ts';
 import { BatchQueue } from './batch-queue.ts';
@@ -13,41 +13,27 @@ interface ViewSnapshot {
   readonly snapshot: Uint8Array;
 }
 
-type SnapshotQueue = BatchQueue<ViewSnapshot, undefined>;
-
 export class SnapshotSaver {
   readonly #workers: StoreWorkers;
-  readonly #small: SnapshotQueue = new BatchQueue((batch) => this.#write(batch));
-  readonly #large: SnapshotQueue = new BatchQueue((batch) => this.#write(batch));
-  /** The last unfinished snapshot of each view. A further one follows in the same queue, whatever its size is. */
-  readonly #last = new Map<string, { readonly queue: SnapshotQueue }>();
+  readonly #queue = new BatchQueue<ViewSnapshot, void>(async (batch) => {
+    const large = batch.find(({ snapshot }) => snapshot.length > CHUNK_BYTES);
+    await (large === undefined ? this.#saveTogether(batch) : this.#saveInChunks(large));
+    return [];
+  });
   #isClosed = false;
 
   constructor(workers: StoreWorkers) {
     this.#workers = workers;
   }
 
-  async save(view: string, snapshot: Uint8Array): Promise<void> {
-    const share = snapshot.length / CHUNK_BYTES;
-    const last = { queue: this.#last.get(view)?.queue ?? (share > 1 ? this.#large : this.#small) };
-    this.#last.set(view, last);
-    try {
-      await last.queue.add({ view, snapshot }, share);
-    } finally {
-      if (this.#last.get(view) === last) this.#last.delete(view);
-    }
+  save(view: string, snapshot: Uint8Array): Promise<void> {
+    return this.#queue.add({ view, snapshot }, snapshot.length / CHUNK_BYTES);
   }
 
   /** Cancels the snapshots that are not written yet. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([this.#small.drained, this.#large.drained]);
-  }
-
-  async #write(batch: readonly ViewSnapshot[]): Promise<undefined[]> {
-    const large = batch.find(({ snapshot }) => snapshot.length > CHUNK_BYTES);
-    await (large === undefined ? this.#saveTogether(batch) : this.#saveInChunks(large));
-    return [];
+    await this.#queue.drained;
   }
 
   async #saveTogether(batch: readonly ViewSnapshot[]): Promise<void> {

@@ -106,9 +106,10 @@ it('a step drops up to 16 removed logs', () => {
 });
 
 it.each([
-  { appended: 'tiny blocks', bytes: 10, expected: [3, 3, 3, 3, 3, 3, 2] },
-  { appended: 'large blocks', bytes: 40_000, expected: [9, 9, 2] },
-])('steps remove about 2 MiB of large blocks, or twice the size of 100 appended $appended', (load) => {
+  { when: 'after tiny appends', bytes: 10, isNearlyFull: false, expected: [9, 9, 2] },
+  { when: 'after 6 MB of appends', bytes: 60_000, isNearlyFull: false, expected: [13, 7] },
+  { when: 'on a nearly full disk', bytes: 10, isNearlyFull: true, expected: [20] },
+])('steps remove $expected blocks of 1 MB $when', (load) => {
   using database = new DatabaseSync(':memory:');
   LogTable.create(database, 1);
   for (let first = 0; first < 20; first++)
@@ -119,7 +120,7 @@ it.each([
   sweeper.addLog(1);
   while (!sweeper.isIdle) {
     sweeper.noteAppended(100, 100 * load.bytes);
-    sweeper.step({ find: () => found, drop: () => {} });
+    sweeper.step({ find: () => found, drop: () => {} }, load);
   }
   expect(sweep.mock.results.map(({ value }) => value.length)).toEqual(load.expected);
 });

@@ -45,7 +45,7 @@ async function longestSendMs(begin: () => unknown): Promise<number> {
 }
 
 reportReady(address, {
-  /** Beside a number of streams that each send arrays of 8 MB without a pause. */
+  /** Returns the longest send in ms while `count` streams send arrays of 8 MB without a pause. */
   async backlogs(count = 0) {
     const data = Array<string>(8_000).fill('x'.repeat(1_000));
     let isRunning = true;
@@ -61,7 +61,7 @@ reportReady(address, {
     await Promise.all(floods);
     return longestMs;
   },
-  /** While a number of datums of 1 MB are removed. */
+  /** Returns the longest send in ms while `count` datums of 1 MB are removed. */
   async removal(count = 0) {
     const { retained, producer } = await open('large', { maxBytes: 2 * count * MB });
     for (let sent = 0; sent < count; sent++) await producer.send('x'.repeat(MB));

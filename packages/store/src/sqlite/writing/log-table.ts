@@ -29,6 +29,7 @@ export class LogTable {
   readonly #last: StatementSync;
   readonly #headUpTo: StatementSync;
   readonly #headAfter: StatementSync;
+  readonly #oldestSizes: StatementSync;
   readonly #sweep: StatementSync;
 
   constructor(database: DatabaseSync, log: number) {
@@ -45,10 +46,12 @@ export class LogTable {
       `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first > ? ORDER BY first LIMIT 1`,
     );
     // A damaged size must not stop the removal of its row.
-    this.#sweep = database.prepare(`
-      WITH oldest AS (SELECT first, max(CAST(size AS REAL), 0) AS size FROM ${table} WHERE first < ? ORDER BY first LIMIT ?),
-        summed AS (SELECT first, total(size) OVER (ORDER BY first ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS earlier FROM oldest)
-      DELETE FROM ${table} WHERE first IN (SELECT first FROM summed WHERE earlier < ?) RETURNING max(CAST(size AS REAL), 0) AS size`);
+    this.#oldestSizes = database.prepare(
+      `SELECT max(CAST(size AS REAL), 0) AS size FROM ${table} WHERE first < ? ORDER BY first LIMIT ?`,
+    );
+    this.#sweep = database.prepare(
+      `DELETE FROM ${table} WHERE first IN (SELECT first FROM ${table} WHERE first < ? ORDER BY first LIMIT ?)`,
+    );
   }
 
   static create(database: DatabaseSync, log: number): void {
@@ -129,6 +132,14 @@ export class LogTable {
 
   /** Removes up to `count` blocks that begin below an offset, and stops when they have reached `maxBytes`. Returns their sizes in bytes. */
   sweep(below: number, count: number, maxBytes: number): number[] {
-    return this.#sweep.all(below, count, maxBytes).map(({ size }) => Number(size));
+    const sizes: number[] = [];
+    let bytes = 0;
+    for (const { size } of this.#oldestSizes.iterate(below, count)) {
+      sizes.push(Number(size));
+      bytes += Number(size);
+      if (bytes >= maxBytes) break;
+    }
+    if (sizes.length > 0) this.#sweep.run(below, sizes.length);
+    return sizes;
   }
 }

@@ -9,8 +9,8 @@ import type { LogTable } from './log-table.ts';
 const STEP_BLOCKS_MIN = 32;
 /** Minimum size of the blocks to remove in one step. Each step is a transaction, which writes several pages. */
 const STEP_BYTES_MIN = 64 * 1024;
-/** Size of the removed blocks at which a step ends, unless more than half as much was appended. SQLite reads all pages of a block to free them. */
-const STEP_BYTES_MAX = 2 * 1024 * 1024;
+/** A step ends after removing this many bytes, or twice the appended ones if that is more. SQLite reads all pages of a block to free them. */
+const STEP_BYTES_MAX = 8 * 1024 * 1024;
 /** Approximate size of a row without its block. */
 const ROW_BYTES = 48;
 /** Maximum number of logs in one step. Each changes at least one page. */
@@ -57,7 +57,7 @@ export class Sweeper {
     }
   }
 
-  /** Counts appended blocks. The next step removes twice as many blocks or bytes, so that removal keeps up with writing. */
+  /** Counts appended blocks. The next step removes twice as many, up to its limit in bytes, so that removal keeps up with writing. */
   noteAppended(blocks: number, bytes: number): void {
     // The blocks of a time without retention would otherwise allow a single step of any size.
     if (this.#logs.size === 0) return;
@@ -88,21 +88,26 @@ export class Sweeper {
     else this.#logs.delete(cause);
   }
 
-  /** Executes one step. On a nearly full disk, it has no minimum size in bytes, because it must fit into the write-ahead log. */
+  /**
+   * Executes one step. On a nearly full disk, it has no minimum size in bytes, because it must fit into the write-ahead log. It has no
+   * maximum either, because appends fail until it has made room.
+   */
   step(logs: SweptLogs, room?: Pick<DiskRoom, 'isNearlyFull'>): void {
     this.#lastLogs = [];
     this.#sweptSnapshots = [];
     // Logs and snapshots take turns. Busy logs always have something to remove, so the snapshots would otherwise fill the file.
     this.#wasSnapshotsTurn = this.#logs.size === 0 || (this.#snapshots.size > 0 && !this.#wasSnapshotsTurn);
     if (this.#wasSnapshotsTurn) this.#sweepSnapshots();
-    else this.#sweepLogs(logs, room?.isNearlyFull === true ? 0 : STEP_BYTES_MIN);
+    else this.#sweepLogs(logs, room?.isNearlyFull === true);
   }
 
-  #sweepLogs({ find, drop }: SweptLogs, bytes: number): void {
+  #sweepLogs({ find, drop }: SweptLogs, isNearlyFull: boolean): void {
     const appended = this.#appendedSinceStep;
     this.#appendedSinceStep = { blocks: 0, bytes: 0 };
     const blocks = Math.max(STEP_BLOCKS_MIN, 2 * appended.blocks);
-    const left = { blocks, bytes, maxBytes: Math.max(STEP_BYTES_MAX, 2 * appended.bytes) };
+    const left = isNearlyFull
+      ? { blocks, bytes: 0, maxBytes: Number.POSITIVE_INFINITY }
+      : { blocks, bytes: STEP_BYTES_MIN, maxBytes: Math.max(STEP_BYTES_MAX, 2 * appended.bytes) };
     for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
       this.#lastLogs.push(log);
       const { table, record } = find(log);
@@ -122,7 +127,7 @@ export class Sweeper {
   }
 }
 
-/** The rest of a step. It ends when it has removed both `blocks` and `bytes`, or `maxBytes`. */
+/** Remaining budget of a step. The step ends when `blocks` and `bytes` are both used up, or when `maxBytes` is. */
 interface StepRest {
   blocks: number;
   bytes: number;

@@ -5,7 +5,7 @@ import { Uint8ArrayList } from 'uint8arraylist';
 type Callback = (error?: Error | null) => void;
 
 /**
- * A WebSocket or a relayed connection as a stream of Node, on which TLS can run. `@libp2p/tls` has such an adapter, too, but loading that package
+ * A WebSocket or a relayed connection as a Node.js stream, on which TLS can run. `@libp2p/tls` has such an adapter, too, but loading that package
  * blocks the event loop for 0.1 s.
  */
 export class ConnectionDuplex extends Duplex {

@@ -11,6 +11,8 @@ import { UnsentControls } from './unsent-controls.ts';
 const TIMED_PING = 0xffff_ffff;
 /** Flag of the answer to a ping. */
 const ACK = 2;
+/** Maximum number of messages with which a node answers the proposals of protocols on a stream. Nodes propose one, which takes two. */
+const NEGOTIATION_ANSWERS_MAX = 4;
 
 /** A connection or stream that can pass received data to its reader without an event or a copy. */
 export interface DirectSource {
@@ -26,6 +28,7 @@ interface YamuxMuxer {
   sendFrame(header: FrameHeader, data?: FrameData): boolean;
   sendPing(value: number, flag?: number): void;
   handlePingResponse(value: number): void;
+  onRemoteStream(stream: Stream): void;
   send(frame: Uint8Array | Uint8ArrayList): boolean;
 }
 
@@ -54,7 +57,7 @@ export function createMuxers(
     const factory: StreamMuxerFactory = yamux(init)();
     const create = factory.createStreamMuxer.bind(factory);
     factory.createStreamMuxer = (connection) =>
-      withTimedPings(withOwnFrames(create(connection), connection), runtime);
+      withTimedPings(withShortNegotiations(withOwnFrames(create(connection), connection)), runtime);
     return factory;
   };
 }
@@ -122,6 +125,23 @@ function streamOf({ streams }: YamuxMuxer, id: number): YamuxStream | undefined 
 function isRead(stream: Stream): boolean {
   const isOpen = stream.readStatus === 'readable' && stream.remoteWriteStatus === 'writable';
   return isOpen && stream.readBufferLength === 0;
+}
+
+/** libp2p answers any number of proposals, and keeps these answers in memory if the peer does not read them. An error makes it reset the stream. */
+function withShortNegotiations(created: StreamMuxer): StreamMuxer {
+  const muxer = created as unknown as YamuxMuxer;
+  const accept = muxer.onRemoteStream.bind(muxer);
+  muxer.onRemoteStream = (stream) => {
+    const send = stream.send.bind(stream);
+    let answers = 0;
+    stream.send = (data) => {
+      if (stream.protocol === '' && ++answers > NEGOTIATION_ANSWERS_MAX)
+        throw new DecodeError('limit', 'too many proposals of protocols');
+      return send(data);
+    };
+    accept(stream);
+  };
+  return created;
 }
 
 function withTimedPings(created: StreamMuxer, runtime: Pick<Runtime, 'now'>): StreamMuxer {

@@ -109,7 +109,11 @@ describe('the muxer', () => {
   });
 
   it.each([
-    { title: 'aborts a connection whose peer reads no answers to its pings', isFull: true, status: 'aborted' },
+    {
+      title: 'aborts a connection whose peer reads no answers to its pings',
+      isFull: true,
+      status: 'aborted',
+    },
     { title: 'keeps a connection whose peer reads the answers to its pings', isFull: false, status: 'open' },
   ])('$title', async ({ isFull, status }) => {
     const { ourConnection } = await connect();
@@ -188,6 +192,21 @@ describe('the muxer', () => {
     theirs.resume();
     await ours.close();
     expect((await received).equals(expected)).toBe(true);
+  });
+
+  it('limits the messages on a stream of the peer until its protocol is negotiated', async () => {
+    const [ourConnection, theirConnection] = multiaddrConnectionPair({ delay: 0 });
+    const accepted = next<CustomEvent<Stream>>(
+      createMuxers(OPTIONS)().createStreamMuxer(ourConnection),
+      'stream',
+    );
+    await yamux(OPTIONS)().createStreamMuxer(theirConnection).createStream();
+    const stream = (await accepted).detail;
+    const answer = (): boolean => stream.send(Uint8Array.of(1));
+    for (let count = 0; count < 4; count++) answer();
+    expect(answer).toThrow('too many proposals');
+    stream.protocol = '/test';
+    expect(answer).not.toThrow();
   });
 
   it('ends the connection of a peer that exceeds the window', async () => {

@@ -161,7 +161,7 @@ it('a revocation also sends an earlier one that has reached no node', { timeout:
   first.interrupt();
   await first.code;
   expect((await terminal.run(['authority', 'revoke', guest, '--timeout', '200ms'])).code).toBe(1);
-  terminal.env['MOSAIK_BOOTSTRAP'] = undefined;
+  delete terminal.env['MOSAIK_BOOTSTRAP'];
   const second = await shop.bootstrap(shop.flags('seed'));
   expect((await shop.peers('guest')).code).toBe(0);
   expect((await terminal.run(['authority', 'revoke', other])).code).toBe(0);

@@ -8,7 +8,7 @@ const never = (): Promise<never> => new Promise(() => {});
 it('spreads calls evenly, although one handler has many idle streams', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { caller, ...handlers } = await startNodes(world, 'caller', 'a', 'b');
-    const Watch = fn<null, null>('watch', { stream: 'response' });
+    const Watch = fn<null, null, 'response'>('watch', { stream: 'response' });
     const watched = handlers.a.functions.handler(Watch, async function* () {
       yield await never();
     });

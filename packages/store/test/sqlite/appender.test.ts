@@ -32,7 +32,7 @@ const offsets = (count: number): number[] => Array.from({ length: count }, (_, i
 
 it.each([
   { blocks: 128, bytes: 64 * 1024 },
-  { blocks: 4_000, bytes: 100 },
+  { blocks: 8_000, bytes: 100 },
 ])('writes a quiet log before the backlogs of ten others, with blocks of $bytes bytes', async (load) => {
   const { written, append, writeUntil, isIdle } = setup();
   const bytes = new Uint8Array(load.bytes);
